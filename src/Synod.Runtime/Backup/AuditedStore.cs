@@ -25,8 +25,8 @@ internal sealed record AuditedStore(
     public StoreAcceptors? Sets { get; init; }
 
     /// <summary>
-    /// During a change of acceptors, the new set, in which a reader continues a chain after the block that switches to that set. If this is
-    /// null, such a block ends the reading with an error.
+    /// During a change of acceptors, the new set. When a block switches a chain to that set, the reader reads the later blocks from these
+    /// acceptors. If this is null, such a block ends the reading with an error.
     /// </summary>
     public IReadOnlyList<AuditedAcceptor>? Next { get; init; }
 
@@ -99,7 +99,8 @@ internal sealed class IndexReference(IShardIndex index) : IAuditReference
 {
     private const int RowsAtOnce = 256;
 
-    // The last range of block rows and the last tile that were read. They are cached because consecutive small blocks need the same ones.
+    // The last range of the index's block rows, and the last tile of the Merkle tree, that were read. They are cached because consecutive
+    // small blocks need the same ones.
     private (ShardKey Shard, ulong First, IReadOnlyList<BlockRow> Rows) _range = (default, 0, []);
     private (ShardKey Shard, TileId Id, IReadOnlyList<Hash256>? Hashes) _tile;
 
@@ -107,7 +108,7 @@ internal sealed class IndexReference(IShardIndex index) : IAuditReference
 
     public IAuditReference ForAnotherThread() => new IndexReference(index);
 
-    // A block has no checkpoint if its key was gone when the index was rebuilt.
+    // A block has no checkpoint if the key that signed it was no longer available when the index was rebuilt.
     public async ValueTask<string?> CheckpointAsync(ShardKey shard, ulong height, CancellationToken cancellationToken)
     {
         if (_range.Shard != shard || height < _range.First || height >= _range.First + RowsAtOnce)

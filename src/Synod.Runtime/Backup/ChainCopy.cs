@@ -26,14 +26,19 @@ internal abstract class ChainCopy(ShardKey key)
     /// <inheritdoc cref="ChosenChain.IsPurged"/>
     public bool IsPurged { get; private set; }
 
-    /// <summary>The progress of the blocks that are known to be chosen. It excludes the block <see cref="InDoubt"/>.</summary>
+    /// <summary>
+    /// How far the copy has come, counting only blocks that are known to be chosen. A last block that may not be chosen
+    /// (<see cref="InDoubt"/>) is excluded.
+    /// </summary>
     public ChainProgress Chosen => ChainProgress.Of(State);
 
-    /// <summary>The number of entries in the copy, including those of the block <see cref="InDoubt"/>.</summary>
+    /// <summary>
+    /// The number of entries in the copy, including those of a last block that may not be chosen (<see cref="InDoubt"/>).
+    /// </summary>
     public ulong TreeSize => InDoubt?.Block.Header.TreeSize ?? State.TreeSize;
 
     /// <summary>
-    /// For each other shard, by number: the progress that its copy must reach, because the blocks executed here depend on its entries.
+    /// How far each other shard must be copied, by shard number, because the blocks executed here depend on entries of that shard.
     /// </summary>
     public IReadOnlyDictionary<int, ChainProgress> Needs => _needs;
 
@@ -56,7 +61,7 @@ internal abstract class ChainCopy(ShardKey key)
     /// </summary>
     protected (ReadOnlyMemory<byte> Bytes, Block Block)? InDoubt { get; private set; }
 
-    /// <summary>The erasures in the blocks that were executed here.</summary>
+    /// <summary>The erasures of metadata that are recorded in the blocks executed here.</summary>
     protected RecordedErasures Erasures { get; } = new();
 
     /// <summary>Copies further blocks, up to the end of the chain or until the copy has reached <paramref name="until"/>.</summary>

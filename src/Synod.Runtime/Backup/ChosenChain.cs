@@ -6,7 +6,7 @@ namespace Synod.Runtime;
 /// <summary>
 /// Reads a shard's committed (chosen) blocks directly from its acceptors' votes, without a leader and without writing, for audits and
 /// backups. It is a Paxos learner that trusts no single acceptor. A block counts as chosen if a majority accepted it on the same ballot, if
-/// a vote in the next slot has its hash as the previous block, or if its checkpoint was signed.
+/// a vote in the next slot names it, by hash, as the previous block, or if its checkpoint was signed.
 /// </summary>
 /// <remarks>
 /// A block is proposed only once the one before it is chosen. So at most the last one is in doubt: a majority may have accepted it,
@@ -30,7 +30,7 @@ internal sealed class ChosenChain(
 
     /// <summary>
     /// True if the reading ended with a <see cref="Fault"/> because it met a stub, which a purge writes in place of a deleted ledger's
-    /// block. That is not damage if the directory now records the ledger as deleted.
+    /// block. That is not damage if the list of ledgers now records the ledger as deleted.
     /// </summary>
     public bool IsPurged { get; private set; }
 
@@ -221,8 +221,9 @@ internal sealed class ChosenChain(
 
     private string Describe(SlotVotes votes) => $"{votes.Votes.Count} of {store.Acceptors.Count} acceptors have accepted";
 
-    // An acceptor may lag, or hold a lower ballot's value that lost. It cannot hold another value on the ballot on which the chosen value
-    // was accepted, or on a later one. If it does, its record was changed or an acceptor broke its promise.
+    // Reports votes that contradict the chosen block. A vote for another block is normal on a lower ballot, and so is a missing vote. But
+    // Paxos rules out a vote for another block on the ballot on which the chosen block was accepted, or on a later one. If there is such a
+    // vote, its record was changed or an acceptor broke its promise.
     private void CompareVotes(SlotVotes votes)
     {
         var chosen = votes.Chosen!.Value;
@@ -285,8 +286,8 @@ internal sealed record SlotVotes(ulong Slot, bool IsThere, IReadOnlyList<(Audite
     public Vote Newest => Votes.MaxBy(v => v.Vote.Ballot).Vote;
 
     /// <summary>
-    /// An upper bound on how many acceptors accepted the newest value on one ballot. It counts the unreadable acceptors, and those that
-    /// hold the value on a ballot above those of all other values.
+    /// An upper bound on how many acceptors accepted the newest block (the one with the highest ballot) on the same ballot. It counts each
+    /// acceptor whose vote is unreadable, and each that voted for this block on a higher ballot than any vote for another block.
     /// </summary>
     public int MostThatAccepted
     {

@@ -13,8 +13,8 @@ internal static class ConsistentCut
     /// <param name="copies">The copies of all shards of the ledger.</param>
     /// <param name="chainOf">Begins a new reading of a shard's chain.</param>
     /// <returns>
-    /// False if an entry that another shard refers to is still missing. It is not a failure if the store itself lacks a shard's step of a
-    /// closing of the books: such a store still serves requests, so it must still be backed up.
+    /// False if an entry that another shard refers to is still missing. It is not a failure if, in the store itself, a closing of the books
+    /// has reached only some shards: such a store still serves requests, so it must still be backed up.
     /// </returns>
     public static async Task<bool> ExtendAsync(IReadOnlyList<ChainCopy> copies, Func<ShardKey, ChosenChain> chainOf)
     {
@@ -29,8 +29,8 @@ internal static class ConsistentCut
 
         return copies.All(copy => copy.TreeSize >= NeededOf(copy).TreeSize);
 
-        // Only chosen blocks count here. So a needed block that was in doubt is read again, because a different block may have been chosen
-        // in its slot since.
+        // Only blocks that are known to be chosen count here. If a needed block was copied without that certainty, its slot is read again,
+        // because a different block may have been chosen there since.
         bool IsBehind(ChainCopy copy) => copy.Fault is null && !copy.Chosen.Join(sought.GetValueOrDefault(copy)).Covers(NeededOf(copy));
 
         ChainProgress NeededOf(ChainCopy copy) =>
@@ -68,8 +68,8 @@ internal static class ConsistentCut
     }
 
     /// <summary>
-    /// Like <see cref="Find"/>, but considers only the blocks up to a time. Each shard always keeps block 1, so a ledger that was created
-    /// after that time comes out empty.
+    /// Finds consistent prefixes of the shards' chains like <see cref="Find"/>, but considers only the blocks up to a time. Each shard
+    /// always keeps block 1, so a ledger that was created after that time comes out empty.
     /// </summary>
     public static IReadOnlyDictionary<ShardKey, ulong> FindAt(
         Timestamp time, Func<ShardKey, IEnumerable<FoundBlock>> read, IReadOnlyList<ShardKey> shards, Timestamp skipped = default) => Find(

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class RecordedErasures
 {
-    // The position of each erased entry, with the owner that the erasure names. Both must match, because a faulty consortium member could
-    // list the positions of other members' entries.
+    // The position of each erased entry, with the account or transaction whose metadata the erasure names. Both must match, because a
+    // faulty consortium member could list the positions of other members' entries.
     private readonly HashSet<(ulong Position, MetadataOwner? Owner)> _erased = [];
 
     public bool IsEmpty => _erased.Count == 0;

@@ -50,8 +50,9 @@ internal static class BatchOrder
     }
 
     /// <summary>
-    /// Returns where a slice of a batch must end, so that it does not contain both the replacement of a pending transaction and another
-    /// command on that same transaction. The two could run in either order, and the loser would be refused permanently.
+    /// A large batch runs in slices, one after another. Returns where a slice must end so that it does not contain both the replacement of
+    /// a pending transaction and another command on that same transaction. The two could run in either order, and the loser would be
+    /// refused permanently.
     /// </summary>
     public static int EndBeforeRival(IReadOnlyList<Command> commands, int first, int end)
     {

@@ -1,7 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A claim on new transaction ids in the ledger's <see cref="IIdRegister"/>, held while their commands run. Release it exactly once.
+/// A reservation (claim) of new transaction ids in the ledger's <see cref="IIdRegister"/>, held while their commands run. Release it
+/// exactly once.
 /// </summary>
 /// <param name="register">The ledger's id register.</param>
 /// <param name="claim">The claim as the id register granted it.</param>
@@ -11,7 +12,10 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
     /// <summary>The claim as the id register granted it.</summary>
     public IdClaim Claim => claim;
 
-    /// <summary>Carries the claim's term. Send it with the commands, so that a shard can refuse them if that term has ended.</summary>
+    /// <summary>
+    /// Carries the fencing number (term) under which the ids were reserved. Send it with the commands, so that a shard can refuse them if a
+    /// newer term has begun.
+    /// </summary>
     public Validity Validity => new(claim.Term);
 
     /// <summary>Releases the ids when no command was sent.</summary>
@@ -43,8 +47,9 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
             }
         }
 
-        // Wait for the release only if some command did not succeed. The client may then reuse that id on another shard, or the command may
-        // be resent in the next term, so the register must have the release first.
+        // Wait for the release of the reserved ids only if some command did not succeed. Its id may then be reserved again, so the id
+        // register must get the release first: the client may reuse the id on another shard, or the command may be resent in the register's
+        // next term.
         var sending = SendAsync(new IdRelease(claim.Term, claim.Number, heights, unknown.ToArray(), isTermOver));
         return areDone ? Task.CompletedTask : sending;
     }
@@ -57,7 +62,7 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
         }
         catch (UnavailableException)
         {
-            // The ids stay claimed until the term ends.
+            // The release failed, so the ids stay reserved until the id register begins a new term, which voids all reservations.
         }
     }
 }

@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Tracks the retries of one command that a shard refused while an account had prepared legs (<see cref="Hold"/>s) of cross-shard
-/// transactions. Those legs may yet free or bring the missing funds. So the refusal is final only once it is certain that no prepared leg
-/// made a difference (docs/internals/cross-shard.md).
+/// Tracks the retries of one command that a shard refused while an account had prepared legs (<see cref="Hold"/>s), which are amounts set
+/// aside for cross-shard transactions. Those legs may yet free or bring the missing funds. So the refusal is final only once it is certain
+/// that no prepared leg made a difference (docs/internals/cross-shard.md).
 /// </summary>
 /// <param name="resolver">Asks the coordinator shards for the outcome of prepared legs.</param>
 /// <param name="timeout">How long to try.</param>
@@ -15,8 +15,8 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
     private TimeSpan _pause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// Returns the entry positions of the shard's prepared legs that are known to belong to open pending transactions. A command does not
-    /// wait for those legs.
+    /// Returns the entry positions of the shard's prepared legs (its parts of cross-shard transactions) that are known to belong to open
+    /// pending transactions. A command does not wait for those legs.
     /// </summary>
     public ValueList<ulong> ReservedOn(IShard shard) =>
         new([.. _reserved.Where(hold => hold.Shard == shard.Key.Number).Select(hold => hold.Position).Order()]);
@@ -24,12 +24,15 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
     /// <summary>True once there is no more time to try.</summary>
     public bool IsOver => time.GetElapsedTime(_start) > timeout;
 
-    /// <summary>Returns the "overloaded" result for a command that prepared legs have blocked until its timeout.</summary>
+    /// <summary>
+    /// Returns the "overloaded" result for a command that unfinished cross-shard transactions have blocked until its timeout.
+    /// </summary>
     public static CommandResult.Failed GivenUp(Refusal why) => new(new UnavailableException(
         UnavailableReason.Overloaded, $"Cross-shard transactions in progress block this request. Try again. {why.Detail}"));
 
     /// <summary>
-    /// Examines the prepared legs on the account that caused a refusal, and commits or releases those that are already decided.
+    /// Examines a refused account's prepared legs (amounts set aside for cross-shard transactions), and commits or releases those that are
+    /// already decided.
     /// </summary>
     /// <returns>
     /// The undecided legs to wait for; an empty list if the command should be retried at once; null if the refusal is final.
@@ -48,13 +51,14 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
             return open.Settled > 0 ? [] : open.Undecided;
         }
 
-        // Only legs of pending transactions are left. One that was created after the refusal cannot have caused it. So the refusal is final
-        // only if every such leg was already seen at the previous try.
+        // All amounts that are still set aside on the account (its legs) belong to pending cross-shard transactions. The refusal is final
+        // only if every such leg was already seen at the previous try. A new leg may have been created after the refusal, and then does not
+        // explain it.
         var areNew = open.Reserved.Count(h => _reserved.Add((shard.Key.Number, h.Position)));
         return areNew > 0 || holds.Count == 0 ? [] : null;
     }
 
-    /// <summary>Waits until the prepared legs that may have caused a refusal are decided, or the timeout has passed.</summary>
+    /// <summary>Waits until the cross-shard transactions that may have caused a refusal are decided, or the timeout has passed.</summary>
     public async ValueTask WaitAsync(IShard shard, Refusal why, CancellationToken cancellationToken)
     {
         while (!IsOver && await FindBlockersAsync(shard, why, cancellationToken) is { Count: > 0 })

@@ -22,8 +22,8 @@ internal sealed partial class CrossShardBatch
     }
 
     /// <summary>
-    /// Sends the payments whose participants have all voted to their coordinator shards for the decision. The other payments follow in the
-    /// background as their votes arrive.
+    /// Sends the payments to their coordinator shards for the decision, if all their other shards have already responded to the prepare
+    /// step (voted). The other payments follow in the background as those responses arrive.
     /// </summary>
     private async Task DecideVotedAsync(PaymentGroup group, int[] rows, Task[] votes)
     {
@@ -46,8 +46,8 @@ internal sealed partial class CrossShardBatch
         }));
         await _ledger.Late.WaitAsync(decisions);
 
-        // The commits for all coordinator shards that have already responded are sent together. Those for each slow coordinator shard are
-        // sent separately, once it responds.
+        // Commit together all payments whose coordinator shards have already responded. The payments of each slow coordinator shard are
+        // committed separately, once that shard responds.
         foreach (var homes in Enumerable.Range(0, decisions.Length).GroupBy(home => decisions[home].IsCompleted ? -1 : home))
         {
             _ledger.InBackground(async () =>

@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// <remarks>
 /// Only transactions that post immediately and use one asset are batched, in one <see cref="StepBatch"/> for each shard and step. Every
 /// other transaction runs individually, as a <see cref="CrossShardTransaction"/>. So does a batched transaction after any refusal. That is
-/// safe because steps are idempotent: a repeated prepare finds the leg that is already prepared.
+/// safe because steps are idempotent: a shard that is asked again to prepare its part finds the part already prepared.
 /// </remarks>
 internal sealed partial class CrossShardBatch
 {
@@ -20,8 +20,8 @@ internal sealed partial class CrossShardBatch
     private readonly Leg[] _legs;
 
     /// <summary>
-    /// Creates the batch, and immediately asks the shards for the accounts' assets and the last aborted attempts. Those requests thus run
-    /// while the caller claims the transaction ids.
+    /// Creates the batch, and immediately asks the shards for the accounts' assets and for each transaction's last aborted attempt. Those
+    /// requests thus run while the caller reserves the transaction ids.
     /// </summary>
     /// <param name="ledger">The shards.</param>
     /// <param name="results">Receives the outcome of each transaction across shards.</param>
@@ -67,7 +67,7 @@ internal sealed partial class CrossShardBatch
     public Task Facts { get; }
 
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
-    /// <param name="validity">Carries the id register's term in which the transaction ids were claimed.</param>
+    /// <param name="validity">Carries the id register's fencing number (term) under which the transaction ids were reserved.</param>
     public async Task RunAsync(Validity validity)
     {
         try
@@ -139,8 +139,8 @@ internal sealed partial class CrossShardBatch
         {
             if (leg.Vote.From is CommandResult.Failed failed)
             {
-                // The coordinator shard is never asked to decide, so the transaction has no effect. A leg that was prepared is reused by a
-                // retry, or released by HoldExpiry.
+                // The coordinator shard is never asked to decide, so the transaction has no effect. Any part (leg) that another shard has
+                // prepared is reused by a retry, or released by HoldExpiry.
                 return End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why)));
             }
 
@@ -171,8 +171,8 @@ internal sealed partial class CrossShardBatch
             }
             else if (answer.From is CommandResult.Done)
             {
-                // The transaction was decided earlier, possibly with other prepared legs than these. So ask the coordinator shard whether
-                // to commit or release each of these legs.
+                // The transaction was decided earlier, so the decision may not refer to the parts (legs) that the shards have just
+                // prepared. Ask the coordinator shard whether to commit or release each of these legs.
                 var id = _batch.Transactions.IdOf(row.Number);
                 var legs = _legs[row.Legs];
                 _ledger.InBackground(
@@ -201,8 +201,8 @@ internal sealed partial class CrossShardBatch
             [.. alone.Select(one => (one.Command.Id, one.Row.Home, new TransferList(one.Command.Transfers)))], CancellationToken.None);
         await Task.WhenAll(alone.Select(async one =>
         {
-            // A transaction keeps the attempt number that it had in the batch. If that attempt was aborted meanwhile, another client may
-            // already have received a refusal, so a newer attempt must not start silently.
+            // A transaction that leaves the batch to run individually keeps its attempt number. If that attempt was aborted meanwhile,
+            // another client may already have received a refusal, so a newer attempt must not start silently.
             var (row, command) = one;
             var before = new PriorFacts(_batch.IsKnown(row.Number), row.Attempt > 0 ? row.Attempt - 1 : lastAborts[command.Id], assets);
             var transaction = new CrossShardTransaction(

@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// <param name="options">The timeouts.</param>
 internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout layout, ShardOptions options, TimeProvider time)
 {
-    // Up to this many commits wait to ride in the participant's next block. A larger batch gets a block of its own, since it would delay
-    // the clients of that next block.
+    // Up to this many commits of cross-shard transactions wait for the receiving shard's next block, instead of starting one. More commits
+    // get a block of their own, since they would delay the clients of that next block.
     private const int MaxRiders = 16;
 
     /// <summary>The shards, in the order of their numbers.</summary>
@@ -16,7 +16,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>Maps each account of the ledger to its shard.</summary>
     public ShardLayout Layout => layout;
 
-    /// <summary>Asks the coordinator shards for the outcome of prepared legs, and applies it.</summary>
+    /// <summary>
+    /// Asks the coordinator shards for the outcome of cross-shard transactions, and commits or releases the other shards' parts
+    /// accordingly.
+    /// </summary>
     public HoldResolver Resolver { get; } = new(shards, options.HoldTimeout);
 
     /// <summary>Limits how much of the time the shards are paused for reads of consistent sums across shards.</summary>
@@ -36,13 +39,15 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
         UnavailableReason.Overloaded, "The accounts change faster than they can be read together. Try again, or read fewer accounts.");
 
     /// <summary>
-    /// Sends a participant the commits of its decided legs. No client waits for them. If they are lost, the participant later asks the
-    /// coordinator shard for the outcome.
+    /// Tells a shard to post its parts of cross-shard transactions that are decided. No client waits for these commits. If they are lost,
+    /// the shard later asks the coordinator shard for the outcome.
     /// </summary>
     public static async Task CommitAsync(IShard participant, IReadOnlyList<Command> commits) => await participant.SubmitAsync(
         commits, new Validity { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
 
-    /// <summary>Creates the retry state for a command that may be refused because of other transactions' prepared legs.</summary>
+    /// <summary>
+    /// Creates the retry state for a command that may be refused because of funds set aside for cross-shard transactions.
+    /// </summary>
     public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);
 
     /// <summary>Returns the head of each shard. Each shard confirms its leadership first, so no head is older than this call.</summary>
@@ -70,8 +75,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
 
     /// <summary>
     /// Runs a read so that it reflects every cross-shard transaction that was decided before it, even if a participant has not posted its
-    /// leg yet. After the read, the coordinator shards are asked about the prepared legs that it saw. If none of them is decided, the
-    /// result stands. Otherwise the decided legs are committed or released, and the read is repeated.
+    /// part (its prepared leg) yet. After the read, the coordinator shards are asked about the prepared legs that it saw. If none of them
+    /// is decided, the result stands. Otherwise the decided legs are committed or released, and the read is repeated.
     /// </summary>
     /// <returns>The read's result, and the prepared legs that belonged to open pending transactions throughout the read.</returns>
     /// <exception cref="UnavailableException">New decisions keep invalidating the read, or a shard does not answer.</exception>
@@ -91,8 +96,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
                 {
                     var open = await Resolver.ResolveAsync(shard, holds, cancellationToken);
 
-                    // A newly seen pending transaction also repeats the read. It may have been reserved only after the read, and after
-                    // another decision that the read missed.
+                    // Also repeat the read if a transaction is newly found to be pending. It may have become pending only after the read,
+                    // and after another decision that the read missed.
                     var known = reserved.Count;
                     reserved.UnionWith(open.Reserved.Select(h => (shard.Key.Number, h.Position)));
                     hasChanged |= open.Settled > 0 || reserved.Count > known;
@@ -134,8 +139,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     }
 
     /// <summary>
-    /// Starts committing or releasing legs in the background. A failure of a shard or store is ignored, because a later read or
-    /// <see cref="HoldExpiry"/> resolves those legs.
+    /// Starts committing or releasing legs (the shards' parts of cross-shard transactions) in the background. A failure of a shard or store
+    /// is ignored, because a later read or <see cref="HoldExpiry"/> resolves those legs.
     /// </summary>
     public void InBackground(Func<Task> work)
     {
@@ -150,7 +155,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
             }
             catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
             {
-                // Ignored: each participant later asks the coordinator shard about its remaining legs (see HoldExpiry).
+                // Ignored: each participant later asks the coordinator shard about its unfinished parts of cross-shard transactions (see
+                // HoldExpiry).
             }
             finally
             {

@@ -15,13 +15,14 @@ namespace Synod.Runtime;
 /// <param name="command">The client's command: a <see cref="SubmitTransaction"/> or a <see cref="ReverseTransaction"/>.</param>
 /// <param name="home">The coordinator shard, which decides the transaction.</param>
 /// <param name="before">The accounts' assets and the transaction's earlier attempts, as fetched beforehand.</param>
-/// <param name="validity">Carries the id register's term in which the transaction's id was claimed.</param>
+/// <param name="validity">Carries the id register's fencing number (term) under which the transaction's id was reserved.</param>
 internal sealed class CrossShardTransaction(
     CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, Validity validity)
 {
     private readonly bool _isPending = command is SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
 
-    // Set if the amounts are computed. The final amounts may then be lower than those that the participants have prepared.
+    // The formulas that compute the amounts; null if the amounts are fixed. The final amounts may then be lower than those that the
+    // participants have prepared.
     private readonly ValueList<Formula>? _formulas = (command as SubmitTransaction)?.Formulas;
     private readonly Amount? _total = (command as SubmitTransaction)?.Total;
     private readonly Contention _contention = ledger.NewContention();
@@ -36,17 +37,18 @@ internal sealed class CrossShardTransaction(
     private TransferList? _estimated;
     private int _attempt;
 
-    // True if a participant may have prepared a leg. The attempt must then be either committed or aborted, and cannot just be dropped.
+    // True if a participant may have prepared its part of the transaction. The attempt must then be either committed or aborted, and cannot
+    // just be dropped.
     private bool _mayBeHeld;
 
-    // Only for a transaction that collects a total from several source accounts. If true, the last source, which is on another shard and
-    // pays nothing, may be closed or frozen. See TrySkipEmptySourceAsync.
+    // Only for a transaction that collects a total from several source accounts. True to skip the last source if it is on another shard and
+    // pays nothing, so that it does no harm if that account is closed or frozen. See TrySkipEmptySourceAsync.
     private bool _skipsEmptySource;
 
     /// <summary>The coordinator shard, which decides the transaction.</summary>
     public IShard Home => home;
 
-    /// <summary>Carries the id register's term in which the transaction's id was claimed.</summary>
+    /// <summary>Carries the id register's fencing number (term) under which the transaction's id was reserved.</summary>
     public Validity Validity => validity;
 
     /// <summary>Runs the transaction. Failures are returned as results too.</summary>
@@ -54,7 +56,8 @@ internal sealed class CrossShardTransaction(
     {
         try
         {
-            // The coordinator shard alone can answer an idempotent retry. Preparing the legs again would only write useless entries.
+            // The coordinator shard alone can answer an idempotent retry. Preparing the other shards' parts again would only write useless
+            // entries.
             if (before.IsKnown && await EarlierResultAsync() is { } known)
             {
                 return known;
@@ -85,7 +88,7 @@ internal sealed class CrossShardTransaction(
 
     /// <summary>
     /// Finds the accounts' assets, and returns a refusal if an account is missing or a transfer mixes assets. An account's asset never
-    /// changes, so this can be checked before any leg is prepared.
+    /// changes, so this can be checked before any shard prepares its part.
     /// </summary>
     private async Task<Refusal?> FindAssetsAsync()
     {
@@ -155,7 +158,8 @@ internal sealed class CrossShardTransaction(
 
     /// <summary>
     /// Estimates again how a total is divided among its source accounts, and moves on to the next attempt number. Returns true if the
-    /// estimate has changed. With the stale estimate, the last source may have been refused an amount that the others can now pay.
+    /// estimate has changed. A retry may then succeed: the old estimate may have asked the last source for an amount that it lacks, and
+    /// that the other sources can now pay.
     /// </summary>
     private async Task<bool> TryEstimateAgainAsync()
     {
@@ -166,7 +170,8 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Asks every participant to prepare its leg. Returns null once all have done so, and otherwise the transaction's result.
+    /// Asks every participant to prepare its part (leg) of the transaction. Returns null once all have done so. If the transaction ends
+    /// instead, returns its result.
     /// </summary>
     private async Task<CommandResult?> PrepareAsync()
     {
@@ -182,7 +187,8 @@ internal sealed class CrossShardTransaction(
                 }
                 else if (results[i] is CommandResult.Previewed)
                 {
-                    // A preview writes no entry, so the vote is a placeholder. An abort of this attempt would be only a preview too.
+                    // A preview writes no entry, so the participant's vote (normally a reference to the entry that prepared its part) is a
+                    // placeholder. An abort of this attempt would be only a preview too.
                     _votes.Add(asked[i], default);
                     _mayBeHeld = true;
                 }
@@ -191,7 +197,7 @@ internal sealed class CrossShardTransaction(
             _mayBeHeld |= results.Any(r => r is CommandResult.Done or CommandResult.Failed { Why: OutcomeUnknownException });
             if (results.OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
             {
-                // The coordinator shard has not been asked to decide. Abort, so that any prepared legs are released.
+                // The coordinator shard has not been asked to decide. Abort, so that the participants release whatever they have prepared.
                 await AbortAsync();
                 return ServiceAnswer.NotExecuted(failed.Why);
             }
@@ -215,7 +221,7 @@ internal sealed class CrossShardTransaction(
     {
         while (true)
         {
-            // A new attempt has cleared the votes, so the legs must be prepared again.
+            // A new attempt has begun and discarded the participants' votes, so each participant must prepare its part again.
             if (_votes.Count < _participants.Count)
             {
                 return null;
@@ -234,8 +240,8 @@ internal sealed class CrossShardTransaction(
                     await AbortAsync();
                     return result;
                 case CommandResult.Refused { Why.Code: RefusalCode.Undecided } refused:
-                    // Another router aborted this attempt, and may be running the next one. A retry here could execute a transaction that
-                    // the other router has already reported as refused.
+                    // Another router (a second run of this same transaction) aborted this attempt, and may be running the next one. A retry
+                    // here could execute a transaction that the other router has already reported as refused.
                     ledger.InBackground(ResolveOwnLegsAsync);
                     return new CommandResult.Failed(new OutcomeUnknownException(
                         refused.Why.Detail + " Repeat it with the same id to learn the outcome."));
@@ -255,7 +261,7 @@ internal sealed class CrossShardTransaction(
 
     /// <summary>
     /// Handles a shard's refusal of a step. Returns either that the step should be tried again, or the transaction's result. Before a retry
-    /// it may abort the attempt, which clears the votes.
+    /// it may abort the attempt, so that the participants must prepare their parts again.
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> HandleRefusalAsync(IShard shard, Refusal why)
     {
@@ -280,8 +286,8 @@ internal sealed class CrossShardTransaction(
         var found = await _contention.FindBlockersAsync(shard, why, CancellationToken.None);
         if (found is null && why.Code == RefusalCode.Unsettled)
         {
-            // Only legs of pending transactions are left on the account. The next request for a decision lists them, so that the
-            // coordinator shard no longer waits for them.
+            // All amounts that are still set aside on the account (its legs) belong to pending cross-shard transactions. The next request
+            // for a decision lists those legs, so that the coordinator shard no longer waits for them.
             return (true, null);
         }
 
@@ -303,8 +309,8 @@ internal sealed class CrossShardTransaction(
 
         if (blockers.All(HasPriorityOver))
         {
-            // This transaction has priority over all that block it, so it waits and keeps its prepared legs. That cannot deadlock, because
-            // a transaction with lower priority releases its legs before it waits.
+            // This transaction has priority over all that block it, so it waits and keeps the funds that it has set aside. That cannot
+            // deadlock, because a transaction with lower priority releases its funds before it waits.
             await _contention.PauseAsync(CancellationToken.None);
             return (true, null);
         }
@@ -320,8 +326,8 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Aborts the attempt after a refusal that was not caused by another transaction's prepared legs. The refusal is final, except for a
-    /// transaction that collects a total from several source accounts, which may get another attempt.
+    /// Aborts the attempt after a refusal that was not caused by funds set aside for another cross-shard transaction. The refusal is final,
+    /// except for a transaction that collects a total from several source accounts, which may get another attempt.
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> HandleUncontendedRefusalAsync(IShard shard, Refusal why)
     {
@@ -345,9 +351,9 @@ internal sealed class CrossShardTransaction(
         shard != home && Estimated[^1].Amount.IsZero && ledger.Layout.ShardOf(Estimated[^1].Debit) == shard.Key.Number;
 
     /// <summary>
-    /// Handles a total whose last source account pays nothing, but is closed or frozen: the next attempt may skip that account. Preparing
-    /// such a leg raises the store format before the coordinator shard decides. So the whole transaction is previewed first, and is retried
-    /// only if the preview succeeds.
+    /// Decides whether a retry may skip the last source account. This applies if a transaction collects a total from several accounts, and
+    /// the last one pays nothing but is closed or frozen. The retry would raise the store format already in its prepare step, even if the
+    /// coordinator shard then refused it. So the whole transaction is previewed first, and is retried only if the preview succeeds.
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> TrySkipEmptySourceAsync()
     {
@@ -367,8 +373,8 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Handles a shard that already has a prepared leg of another attempt at this transaction, left by an earlier try or by another router.
-    /// Retries if that leg can be resolved, and otherwise reports an unknown outcome.
+    /// Handles a shard that has already prepared its part (leg) for another attempt at this transaction, made earlier or by a concurrent
+    /// run. Retries if that leg can be committed or released, and otherwise reports an unknown outcome.
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> HandleOtherAttemptAsync(IShard shard, Refusal why)
     {
@@ -386,13 +392,13 @@ internal sealed class CrossShardTransaction(
             why.Detail + " Repeat it with the same id to learn the outcome.")));
     }
 
-    // True if this transaction has priority over the one that owns the other leg. The transaction with more attempts wins, so that none
-    // starves. Ties go to the smaller id.
+    // True if this transaction has priority over the cross-shard transaction that has set aside the given funds. The transaction with more
+    // attempts wins, so that none starves. Ties go to the smaller id.
     private bool HasPriorityOver(Hold other) => _attempt != other.Attempt
         ? _attempt > other.Attempt
         : string.CompareOrdinal(id.Value, other.Id.Value) < 0;
 
-    /// <summary>Aborts the attempt on the coordinator shard, and releases its prepared legs in the background.</summary>
+    /// <summary>Aborts the attempt on the coordinator shard, and releases the participants' prepared parts in the background.</summary>
     private async Task AbortAsync()
     {
         if (!_mayBeHeld)
@@ -417,15 +423,16 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Returns the refusal, unless the coordinator shard has an earlier result for this transaction. Another router may have executed the
-    /// transaction meanwhile, and its effects may be the very cause of the refusal.
+    /// Returns the refusal, unless the coordinator shard has an earlier result for this transaction. A concurrent run of the same
+    /// transaction may have executed it meanwhile, and its effects may be the very cause of the refusal.
     /// </summary>
     private async Task<CommandResult> RefuseAsync(Refusal why) => await EarlierResultAsync() ?? new CommandResult.Refused(why);
 
     /// <summary>Asks the coordinator shard for the transaction's earlier result; null if the transaction has not been decided.</summary>
     private async Task<CommandResult?> EarlierResultAsync()
     {
-        // A request without votes cannot decide anything, so the coordinator shard only reports an earlier decision.
+        // This request carries no votes (proofs that the participants have prepared). It cannot decide anything, so the coordinator shard
+        // only reports an earlier decision.
         var question = new DecideTransaction(
             command, new Agreement(int.MaxValue, new ValueList<Asset>([]), new ValueList<LegVote>([])));
         var result = await SubmitAsync(home, question);
@@ -433,16 +440,16 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
-    /// Sends the decision to the participants, so that they commit their legs. A participant that misses it later asks the coordinator
-    /// shard. The legs of a pending transaction stay prepared.
+    /// Sends the decision to the participants, so that they commit their parts (legs). A participant that misses the decision later asks
+    /// the coordinator shard. The legs of a pending transaction stay prepared.
     /// </summary>
     private async Task FollowAsync(CommandResult.Done decided)
     {
         if (decided.IsRepeat || _formulas is not null || (command as SubmitTransaction)?.Pending?.PostAt <= decided.Place.Timestamp)
         {
-            // The commits cannot be built here in three cases: another router got the decision, perhaps with other legs; the computed
-            // amounts may be below the prepared ones; or the pending transaction was due for posting at once. So ask the coordinator shard
-            // for the outcome of each leg.
+            // Ask the coordinator shard for the outcome of each participant's part (leg), because the commits cannot be built here. That is
+            // so in three cases: a concurrent run of this transaction got the decision, perhaps with other legs; the computed amounts may
+            // be below the prepared ones; or the pending transaction was due for posting at once.
             await ResolveOwnLegsAsync();
         }
         else if (!_isPending)

@@ -3,21 +3,21 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Periodically asks the coordinator shards about a shard's prepared legs (<see cref="Hold"/>s), and commits or releases them. A leg that
-/// stays undecided for too long has its attempt aborted. Without this, a leg could block funds forever: its router may have crashed, and no
-/// reader may ever come across it.
+/// Periodically asks the coordinator shards about a shard's prepared legs (<see cref="Hold"/>s, its parts of cross-shard transactions), and
+/// commits or releases them. A leg that stays undecided for too long has its attempt aborted. Without this, a leg could block funds
+/// forever: the process that drove its transaction may have crashed, and no reader may ever come across it.
 /// </summary>
 /// <param name="ledger">All shards of the ledger, including the legs' coordinator shards.</param>
 /// <param name="options">How often it checks.</param>
 /// <param name="log">Logs unexpected errors.</param>
 internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOptions options, TimeProvider time, ILogger log)
 {
-    // The longest interval, in rounds, between two checks of one leg. A pending transaction may last for years, so the interval for its leg
-    // doubles after each check, up to this limit.
+    // The longest interval, in rounds, between two checks of one leg (this shard's part of a cross-shard transaction). A pending
+    // transaction may last for years, so the interval for its leg doubles after each check, up to this limit.
     private const int MaxRoundsBetweenChecks = 16;
 
-    // The prepared legs, keyed by their entries' positions. A leg's age is measured with the local clock, since its block's time may come
-    // from another clock that is ahead.
+    // The shard's prepared legs (its parts of cross-shard transactions), keyed by their entries' positions. A leg's age is measured with
+    // the local clock, since its block's time may come from another clock that is ahead.
     private Dictionary<ulong, Watch> _watched = [];
     private string? _failure;
 
@@ -28,7 +28,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            // Without the token: a cancelled delay would continue on the thread pool, not on the caller's scheduler.
+            // The token is not passed, because a cancelled delay would continue on the thread pool, not on the caller's scheduler.
             await Task.Delay(options.HoldCheckPeriod, time, CancellationToken.None);
             _failure = null;
             await TryAsync(() => CheckHoldsAsync(cancellationToken), cancellationToken);
@@ -50,7 +50,8 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         }
         catch (Exception e)
         {
-            // Nothing would restart this loop, and without it prepared legs could last forever. So it survives every exception.
+            // Nothing would restart this loop, and without it funds could stay set aside for cross-shard transactions forever. So the loop
+            // survives every exception.
             LogCheckFailed(log, e, shard.Key);
             _failure = $"The prepared cross-shard legs of {shard.Key} cannot be resolved. {e.Message}";
         }
@@ -62,7 +63,8 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         _watched = holds.ToDictionary(
             h => h.Position, h => _watched.TryGetValue(h.Position, out var watch) ? watch : new Watch(time.GetTimestamp()));
 
-        // Legs that are new since the last round are not due yet, since they are probably still being decided.
+        // Legs (parts of cross-shard transactions) that are new since the last round are not checked yet, since they are probably still
+        // being decided.
         var due = holds.Where(h => _watched[h.Position].IsDue()).ToArray();
 
         // Each coordinator shard is asked separately, so that the failure of one does not keep the others from being asked.
@@ -110,7 +112,9 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
 
         public long Since => since;
 
-        /// <summary>A health warning if the shard has refused to commit this leg; otherwise null.</summary>
+        /// <summary>
+        /// A health warning if the shard has refused to commit this leg (its part of a cross-shard transaction); otherwise null.
+        /// </summary>
         public string? Trouble { get; set; }
 
         /// <summary>Counts down one round, and returns true if the leg's coordinator shard should be asked in this round.</summary>

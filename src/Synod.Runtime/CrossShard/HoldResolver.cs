@@ -3,21 +3,25 @@ using System.Collections.ObjectModel;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Resolves prepared legs (<see cref="Hold"/>s): it asks each leg's coordinator shard (its home) for the decision, and has the participant
-/// commit or release the leg accordingly. Any reader that finds a leg may do this, at any time and repeatedly. That is safe because a leg
-/// is identified by the entry that created it, and the decision about it never changes.
+/// Resolves prepared legs (<see cref="Hold"/>s), which are the shards' unfinished parts of cross-shard transactions. It asks each leg's
+/// coordinator shard (its home) for the decision, and has the participant commit or release the leg accordingly. Any reader that finds a
+/// leg may do this, at any time and repeatedly. That is safe because a leg is identified by the entry that created it, and the decision
+/// about it never changes.
 /// </summary>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
 /// <param name="timeout">How long a leg may stay prepared without a decision before its attempt is aborted.</param>
 internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeout)
 {
     /// <summary>
-    /// The most legs to resolve in one call, so that other callers of the shard are not held up. A coordinator shard may decide thousands
-    /// at once.
+    /// The maximum number of legs (parts of cross-shard transactions) to commit or release in one call, so that other callers of the shard
+    /// are not held up. A coordinator shard may decide thousands at once.
     /// </summary>
     public const int HoldsAtOnce = 1_000;
 
-    /// <summary>Commits or releases a participant's prepared leg of a transaction, if there is such a leg and it is decided.</summary>
+    /// <summary>
+    /// Commits or releases a shard's prepared part (leg) of a cross-shard transaction, if there is such a leg and the transaction is
+    /// decided.
+    /// </summary>
     /// <exception cref="UnavailableException">The coordinator shard or the participant does not respond.</exception>
     public async Task ResolveAsync(IShard participant, TransactionId id)
     {
@@ -27,7 +31,10 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
         }
     }
 
-    /// <summary>Commits or releases those of a participant's prepared legs that are decided, and aborts overdue ones.</summary>
+    /// <summary>
+    /// Commits or releases a shard's prepared legs (its parts of cross-shard transactions) if they are decided, and aborts those that have
+    /// been undecided for too long.
+    /// </summary>
     /// <returns>How many legs were resolved, and which ones remain.</returns>
     /// <exception cref="UnavailableException">A coordinator shard or the participant does not respond.</exception>
     public async Task<OpenHolds> ResolveAsync(IShard participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
@@ -43,7 +50,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     }
 
     /// <summary>
-    /// Commits or releases the decided legs, and aborts the undecided ones for which <paramref name="isOverdue"/> is true.
+    /// Commits or releases the decided legs (a shard's parts of cross-shard transactions), and aborts the undecided ones for which
+    /// <paramref name="isOverdue"/> is true.
     /// </summary>
     public async Task<OpenHolds> ResolveAsync(
         IShard participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
@@ -110,8 +118,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
         return refusals;
     }
 
-    // True if the participant's leg still awaits this commit. A refusal alone does not show that: a late duplicate of an already recorded
-    // commit is also refused for its date, if the books were closed in between.
+    // True if the shard has not yet applied this commit to its part of the transaction. A refused commit may still have been applied
+    // earlier: a late duplicate is refused for its date if the books were closed in between.
     private static async Task<bool> IsUnrecordedAsync(IShard participant, CommitHold commit, CancellationToken cancellationToken)
     {
         await participant.ConfirmAsync(cancellationToken);
@@ -128,8 +136,8 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             return decisions;
         }
 
-        // Abort the overdue attempts, since their router may have crashed. A router that is still alive learns of the abort from its next
-        // request.
+        // Abort the overdue attempts, since the process that drives them may have crashed. If it is still alive, it learns of the abort
+        // from its next request.
         await home.SubmitAsync([.. overdue.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
         return await home.DecisionsAsync(participant, holds, cancellationToken);
     }
@@ -146,7 +154,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     };
 }
 
-/// <summary>The result of resolving prepared legs with <see cref="HoldResolver"/>.</summary>
+/// <summary>The result of resolving prepared legs (a shard's parts of cross-shard transactions) with <see cref="HoldResolver"/>.</summary>
 /// <param name="Settled">How many legs were decided, and have now been committed or released.</param>
 /// <param name="Undecided">The legs that their coordinator shards have not decided yet.</param>
 /// <param name="Reserved">The legs that stay prepared because they belong to open pending transactions.</param>

@@ -2,19 +2,22 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Keeps transaction ids unique across the shards of a ledger, although each shard knows only its own ids. Before a new id is sent to its
-/// coordinator shard (its home), it is claimed here for that shard, so it cannot reach two shards at once (docs/internals/cross-shard.md,
-/// "Unique ids"). The implementation is an <see cref="IdRegister"/>, or a proxy to one in another process.
+/// coordinator shard (its home), it is reserved (claimed) here for that shard, so it cannot reach two shards at once
+/// (docs/internals/cross-shard.md, "Unique ids"). The implementation is an <see cref="IdRegister"/>, or a proxy to one in another process.
 /// </summary>
 public interface IIdRegister
 {
-    /// <summary>Claims each transaction id for its coordinator shard, unless the id is already claimed for another shard.</summary>
+    /// <summary>
+    /// Reserves (claims) each transaction id for its coordinator shard, unless the id is already reserved for another shard.
+    /// </summary>
     /// <exception cref="UnavailableException">
-    /// The register must first write a new term to every shard, and a shard does not respond.
+    /// The register must first write a new fencing number (term) to every shard, and a shard does not respond.
     /// </exception>
     ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Releases a claim. Repeating a release is harmless. If a release is lost, the claim lasts until the register's term ends.
+    /// Releases a claim (a reservation of transaction ids). Repeating a release is harmless. If a release is lost, the claim lasts until
+    /// the register begins a new term, which voids all claims.
     /// </summary>
     /// <exception cref="UnavailableException">The register was not reached.</exception>
     ValueTask ReleaseAsync(IdRelease release);
@@ -32,7 +35,7 @@ public sealed record IdsAndHomes(ReadOnlyMemory<ulong> Hashes, ReadOnlyMemory<by
     internal static ulong HashOf(TransactionId id) => Fnv.Of(id.AsSpan());
 }
 
-/// <summary>A claim on transaction ids, as the <see cref="IIdRegister"/> granted it.</summary>
+/// <summary>A reservation (claim) of transaction ids, as the <see cref="IIdRegister"/> granted it.</summary>
 /// <param name="Term">
 /// The register's fencing number. The commands carry it, and a shard refuses them if it has recorded a newer term.
 /// </param>
@@ -44,7 +47,7 @@ public sealed record IdsAndHomes(ReadOnlyMemory<ulong> Hashes, ReadOnlyMemory<by
 /// <param name="Denied">The indexes of the requested ids that are already claimed for other shards.</param>
 public sealed record IdClaim(long Term, long Number, IReadOnlyList<ulong> Heights, IReadOnlyList<int> Denied);
 
-/// <summary>A request to release an <see cref="IdClaim"/>, with the outcome of its commands.</summary>
+/// <summary>A request to release reserved transaction ids (an <see cref="IdClaim"/>), with the outcome of their commands.</summary>
 /// <param name="Term">The claim's term.</param>
 /// <param name="Heights">For each shard, the height of the newest block that contains one of the claimed ids; 0 if there is none.</param>
 /// <param name="Unknown">The indexes of the claimed ids whose commands may still take effect. Those ids stay claimed.</param>

@@ -2,9 +2,9 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Prevents two shards of a ledger from accepting the same transaction id, by tracking the ids that are in flight to each shard
-/// (docs/internals/cross-shard.md, "Unique ids"). It runs in the process that leads shard 0. Its claims are only in memory, so a new
-/// register must fence off the claims of earlier ones. Before its first claim it therefore begins a <em>term</em>: it writes a higher
-/// number into every shard's chain, and from then on the shards refuse ids that were claimed in an older term.
+/// (docs/internals/cross-shard.md, "Unique ids"). It runs in the process that leads shard 0. Its claims (reservations of ids) are only in
+/// memory, so a new register must fence off the claims of earlier ones. Before its first claim it therefore begins a <em>term</em>: it
+/// writes a higher number into every shard's chain, and from then on the shards refuse ids that were claimed in an older term.
 /// </summary>
 /// <remarks>If two registers of one ledger run at once, each keeps ending the other's term. That slows both, but is safe.</remarks>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
@@ -25,8 +25,8 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
             Task beginning;
             lock (_lock)
             {
-                // A claim this old is probably never released: its process has crashed, or its outcome is unknown. Only a new term can end
-                // such a claim safely, so begin one.
+                // A reservation of ids this old will probably never be released: its process has crashed, or its outcome is unknown. The
+                // only safe way to end it is a new term, which makes the shards refuse all earlier reservations. So begin one.
                 if (_claims?.OldestSince is { } since && time.GetElapsedTime(since) > options.ClaimTimeout)
                 {
                     _claims = null;
@@ -68,8 +68,9 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
     }
 
     /// <summary>
-    /// Returns the backoff for a process that has been fenced by a newer term <paramref name="losses"/> times in a row. It grows
-    /// exponentially, so that the competing process can finish its commands before it is fenced in turn.
+    /// Returns the backoff for a process whose id reservations were voided (fenced) <paramref name="losses"/> times in a row, because a
+    /// competing process began a newer term. The backoff grows exponentially, so that the competing process can finish its commands before
+    /// it is fenced in turn.
     /// </summary>
     internal static TimeSpan PauseAfter(int losses, ShardOptions options) => losses <= 1
         ? TimeSpan.Zero
@@ -96,7 +97,7 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
 
     private async Task<bool> TryBeginTermAsync()
     {
-        // All shards are read: after a restore any of them may have the newest term.
+        // All shards are read: after a restore any of them may have the highest term (the id register's fencing number).
         var read = await Task.WhenAll(shards.Select(ReadTermAsync));
         var term = read.Max(TermSetting.TermIn) + 1;
 
@@ -127,8 +128,8 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
     }
 
     /// <summary>
-    /// Writes a term to a shard, and returns the height of the block with the new entry. Returns null if the shard's term has changed since
-    /// it was read.
+    /// Writes a term (the id register's fencing number) to a shard, and returns the height of the block with the new entry. Returns null if
+    /// the shard's term has changed since it was read.
     /// </summary>
     private static async Task<ulong?> TryWriteAsync(IShard shard, Setting? read, long term) =>
         (await shard.SubmitAsync([TermSetting.Change(read, term)], CancellationToken.None))[0] switch

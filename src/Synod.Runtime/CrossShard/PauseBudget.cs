@@ -6,7 +6,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class PauseBudget(TimeProvider time)
 {
-    // The next pause starts no earlier than this many times the previous pause's length after the start of that previous pause.
+    // The minimum time from the start of one pause of the shards' writes to the start of the next, as a multiple of the first pause's
+    // length.
     private const int Spacing = 5;
 
     private readonly Lock _lock = new();
@@ -52,8 +53,8 @@ internal sealed class PauseBudget(TimeProvider time)
         }
         catch (TimeoutException)
         {
-            // If the read has started, its pauses have expired by now, so it continues while the next reader is admitted. If it has not
-            // started, the wait timed out, which is reported below.
+            // If the read has started, the shards that it paused have resumed on their own by now. So the read continues while the next
+            // reader is admitted. If the read has not started, the wait for earlier readers timed out, which is reported below.
         }
         finally
         {

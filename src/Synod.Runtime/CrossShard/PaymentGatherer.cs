@@ -14,10 +14,10 @@ internal sealed class PaymentGatherer(
     IReadOnlyList<IShard> shards, Func<IReadOnlyList<Command>, CancellationToken, ValueTask<IReadOnlyList<CommandResult>>> runAlone,
     Func<WaitingPayment[], Task> runGroup, int maxAlone)
 {
-    /// <summary>The most payments of a group. A full group starts at once, so no more than these wait.</summary>
+    /// <summary>The maximum number of payments in a group. A full group starts at once, so at most this many wait.</summary>
     public const int MaxPayments = 64;
 
-    // A larger payment gains little from a group, and would slow it.
+    // A payment with more transfers than this runs alone. It would gain little from a group, and would slow the group.
     private const int MaxTransfers = 16;
     private const int MaxBytes = 4 << 10;
 
@@ -74,8 +74,8 @@ internal sealed class PaymentGatherer(
         }
     }
 
-    // Reads the transaction for a result that lacks it, since the caller of a single payment expects it there. In a group, the coordinator
-    // shard omits the transaction for an idempotent retry, and a shard of version 1.7 always omits it.
+    // Looks up a payment's transaction if its result does not carry it, since the caller of a single payment expects it in the result. In a
+    // group, the coordinator shard omits the transaction for an idempotent retry, and a shard of version 1.7 always omits it.
     private async Task<TransactionView?> TryReadAsync(TransactionId id, CommandResult.Done done, CancellationToken cancellationToken)
     {
         try
@@ -135,7 +135,7 @@ internal sealed class PaymentGatherer(
     {
         while (true)
         {
-            // Lets running callers join this group.
+            // Yield once, so that callers that are about to submit a payment can still join this group.
             await Task.Yield();
             WaitingPayment[] group;
             lock (_lock)

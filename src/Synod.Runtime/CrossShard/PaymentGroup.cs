@@ -1,16 +1,20 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A running group of payments from different callers (see <see cref="PaymentGatherer"/>), whose ids are already claimed. Each caller gets
-/// its response as soon as its own payment has ended.
+/// A running group of payments from different callers (see <see cref="PaymentGatherer"/>), whose transaction ids are already reserved
+/// (claimed). Each caller gets its response as soon as its own payment has ended.
 /// </summary>
 /// <param name="payments">The payments, by their numbers in the batch.</param>
 /// <param name="claim">The claim of their ids.</param>
-/// <param name="validity">The conditions, such as the claim's term, that are sent to the shards with the payments.</param>
+/// <param name="validity">
+/// The conditions that are sent to the shards with the payments, such as the fencing number under which their ids were reserved.
+/// </param>
 /// <param name="background">Counts the group's work, which goes on after a caller is answered.</param>
 internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim, Validity validity, WorkCount background)
 {
-    /// <summary>The conditions, such as the claim's term, that are sent to the shards with the payments.</summary>
+    /// <summary>
+    /// The conditions that are sent to the shards with the payments, such as the fencing number under which their ids were reserved.
+    /// </summary>
     public Validity Validity => validity;
 
     /// <summary>
@@ -40,7 +44,7 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
         }
         catch (Exception e)
         {
-            // The callers get the exception, and their ids stay claimed.
+            // The callers get the exception, and the payments' ids stay reserved.
             var unknown = new CommandResult.Failed(new OutcomeUnknownException(e.Message, e));
             foreach (var number in numbers.Where(number => claim.TryEnd(number, unknown) is not null))
             {
@@ -54,7 +58,8 @@ internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim,
     }
 
     // True for a failure after which the payment must be resent individually, because CommandSender resends only whole calls. A shard may
-    // execute part of a call, and reject the rest because it is shutting down, or because the term or the deadline has passed.
+    // execute part of a call, and reject the rest because it is shutting down, or because the deadline has passed or the reservation of the
+    // ids is void (their term has ended).
     private static bool MustRunAlone(CommandResult result) => result is CommandResult.Failed
     {
         Why: UnavailableException { Reason: UnavailableReason.TermOver or UnavailableReason.Draining or UnavailableReason.TooLate },

@@ -22,12 +22,15 @@ internal sealed class RoutedBatch
     /// <summary>True if any transaction has accounts on several shards.</summary>
     public bool HasAcross => _isAcross is not null;
 
-    /// <summary>The batch's ids that a shard already has, each with that shard's number. Set when the ids are claimed.</summary>
+    /// <summary>
+    /// The batch's ids that a shard already has, each with that shard's number. Set when the ids are reserved in the id register.
+    /// </summary>
     public Dictionary<TransactionId, int> Known { get; set; } = [];
 
     /// <summary>
     /// Finds the coordinator shard of each transaction. Returns null if the batch must be routed command by command instead: if a
-    /// transaction has formulas, a total or bounds, if it replaces a pending transaction, or if one id would go to two shards.
+    /// transaction has computed amounts (formulas or a total) or bounds on balances, if it replaces a pending transaction, or if one id
+    /// would go to two shards.
     /// </summary>
     /// <param name="layout">Maps each account of the ledger to its shard.</param>
     public static RoutedBatch? TryRoute(TransactionBatch transactions, ShardLayout layout)
@@ -68,7 +71,7 @@ internal sealed class RoutedBatch
     /// <summary>The numbers of the transactions that have accounts on several shards, in order.</summary>
     public int[] Across() => [.. Enumerable.Range(0, _shards.Length).Where(IsAcross)];
 
-    /// <summary>Returns the transactions' hashed ids and coordinator shards, for a claim in the id register.</summary>
+    /// <summary>Returns the transactions' hashed ids and coordinator shards, as needed to reserve the ids in the id register.</summary>
     public IdsAndHomes ToClaim()
     {
         var hashes = new ulong[_shards.Length];
@@ -93,7 +96,7 @@ internal sealed class RoutedBatch
     }
 
     /// <summary>
-    /// Groups the single-shard transactions by shard, and returns their indexes in order. Shards without any are omitted.
+    /// Groups the single-shard transactions by shard, and returns their indexes in order. Shards without such a transaction are omitted.
     /// </summary>
     public IEnumerable<(int Shard, int[] Numbers)> Parts()
     {

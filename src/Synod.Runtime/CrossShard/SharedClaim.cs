@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>One claim in the id register for a group of payments that end at different times.</summary>
+/// <summary>One reservation (claim) of transaction ids in the id register, for a group of payments that end at different times.</summary>
 /// <remarks>
 /// The id of a refused payment must be free again before its caller gets the response, but the register releases only whole claims. So the
 /// ids of the unfinished payments are claimed a second time, and then the first claim is released.
@@ -20,7 +20,7 @@ internal sealed class SharedClaim(IIdRegister register, RoutedBatch batch, Claim
     private int _ended;
     private Task _releasing = Task.CompletedTask;
 
-    // The current claim, and how many ids it covers. It needs no lock, since releases run one after another.
+    // The current reservation of transaction ids, and how many ids it covers. It needs no lock, since releases run one after another.
     private (ClaimedIds Ids, int Count) _held = (claimed, batch.Transactions.Count);
 
     /// <summary>True if a payment has its result.</summary>
@@ -85,13 +85,13 @@ internal sealed class SharedClaim(IIdRegister register, RoutedBatch batch, Claim
                 return again;
             }
 
-            // The register has begun a new term, and a claim in that term does not protect commands that were sent in the old one. So give
-            // it back, and keep the old claim.
+            // Release the second reservation of the ids, and keep the first. The id register has begun a new term (a new fencing number)
+            // between the two, and a reservation in the new term does not protect commands that were sent in the old one.
             await again.ReleaseUnusedAsync();
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // All ids stay claimed until the next release.
+            // All ids stay reserved until the next release.
         }
 
         return null;

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Synod.Runtime;
 
-/// <summary>The transaction ids that an <see cref="IdRegister"/> has claimed during one term. Not thread-safe.</summary>
+/// <summary>
+/// The transaction ids that an <see cref="IdRegister"/> has reserved (claimed) during one term, that is, under one fencing number. Not
+/// thread-safe.
+/// </summary>
 /// <remarks>
 /// The invariant: if a command of this term has written an id to a shard, or still may, then either the id is claimed for that shard, or it
 /// is in one of that shard's blocks up to <see cref="IdClaim.Heights"/>.
@@ -14,18 +17,18 @@ internal sealed class TermClaims(long term, ulong[] heights)
 {
     private const int MaxIdleCapacity = 256;
 
-    // Claims are counted, since a command and its retries may claim one id several times for the same shard.
+    // The reserved ids. Reservations are counted, since a command and its retries may reserve one id several times for the same shard.
     private readonly Dictionary<Key, (byte Home, int Claims)> _ids = [];
     private readonly Dictionary<long, LinkedListNode<Claimed>> _unreleased = [];
 
-    // The claims that still hold at least one id, the oldest first.
+    // The reservations that still hold at least one id, the oldest first.
     private readonly LinkedList<Claimed> _byAge = [];
     private long _lastNumber;
 
     /// <summary>The term's number.</summary>
     public long Term => term;
 
-    /// <summary>The timestamp of the oldest claim that still holds an id; null if no id is claimed.</summary>
+    /// <summary>The timestamp of the oldest reservation that still holds an id; null if no id is reserved.</summary>
     public long? OldestSince => _byAge.First?.Value.Since;
 
     /// <inheritdoc cref="IIdRegister.ClaimAsync"/>
@@ -52,7 +55,9 @@ internal sealed class TermClaims(long term, ulong[] heights)
         return new IdClaim(term, _lastNumber, heights.ToArray(), denied.ToArray());
     }
 
-    /// <summary>Releases a claim of this term. Does nothing if the claim was already released.</summary>
+    /// <summary>
+    /// Releases a claim (a reservation of ids) that was made in this term. Does nothing if the claim was already released.
+    /// </summary>
     public void Release(IdRelease release)
     {
         if (!_unreleased.Remove(release.Number, out var claim))

@@ -2,16 +2,16 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Finds the shard for each command of a batch. A transaction id must be unique in the whole ledger, but a shard knows only its own ids. So
-/// new ids are first claimed in the <see cref="IIdRegister"/>, and then all shards are asked whether they already have them. That takes one
-/// request to each shard for the whole batch, sent in parallel.
+/// new ids are first reserved (claimed) in the <see cref="IIdRegister"/>, and then all shards are asked whether they already have them.
+/// That takes one request to each shard for the whole batch, sent in parallel.
 /// </summary>
 /// <param name="shards">The ledger's shards, two or more, in the order of their numbers.</param>
 /// <param name="layout">Maps each account of the ledger to its shard.</param>
 /// <param name="register">The ledger's register of ids.</param>
 internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayout layout, IIdRegister register)
 {
-    // A cross-shard replacement cannot have computed amounts. The other shards' legs are prepared from an estimate, and that estimate would
-    // not include the funds that the replaced transaction releases.
+    // A cross-shard transaction that replaces a pending one cannot have computed amounts. The other shards prepare their parts from an
+    // estimate, and that estimate would not include the funds that the replaced transaction releases.
     private static readonly Refusal ComputedSuccessor = new(
         RefusalCode.FormulasApart, "A replacement with accounts on several shards cannot have a total or a formula. Give its amounts.");
 
@@ -27,8 +27,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
     }
 
     /// <summary>
-    /// Routes each command, and claims the new transaction ids. The returned claim is null if there are no new ids. If this throws, no id
-    /// stays claimed.
+    /// Routes each command, and reserves (claims) the new transaction ids. The returned claim is null if there are no new ids. If this
+    /// throws, no id stays claimed.
     /// </summary>
     public async ValueTask<(IReadOnlyList<Route> Routes, ClaimedIds? Claimed)> RouteAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
@@ -56,8 +56,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
     }
 
     /// <summary>
-    /// Claims all ids of a batch for their coordinator shards. Returns null, and releases the claim, if any id is already claimed for a
-    /// different shard, or exists on a different shard.
+    /// Reserves (claims) all transaction ids of a batch for their coordinator shards. Returns null, and releases the claim, if any id is
+    /// already claimed for a different shard, or exists on a different shard.
     /// </summary>
     public async ValueTask<ClaimedIds?> TryClaimAsync(RoutedBatch batch, CancellationToken cancellationToken)
     {
@@ -76,7 +76,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return null;
     }
 
-    /// <summary>Wraps a batch's claim, so that its transactions can release their ids at different times.</summary>
+    /// <summary>Wraps the reservation of a batch's ids, so that its transactions can release their ids at different times.</summary>
     public SharedClaim Share(RoutedBatch batch, ClaimedIds claimed) => new(register, batch, claimed);
 
     /// <summary>
@@ -188,8 +188,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
     }
 
     /// <summary>
-    /// Finds which of the claimed ids already exist, and on which shard. The lookup covers all blocks up to the claim's heights, so it sees
-    /// the ids of all released claims. If this throws, the claim is released.
+    /// Finds which of the reserved (claimed) ids already exist, and on which shard. The lookup covers each shard up to the height that the
+    /// claim names, so it sees every id that was written under an earlier, released claim. If this throws, the claim is released.
     /// </summary>
     private async ValueTask<Dictionary<TransactionId, int>> FindExistingIdsAsync(
         IReadOnlyList<TransactionId> ids, ClaimedIds claimed, CancellationToken cancellationToken)
@@ -230,13 +230,13 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
     {
         if (holder is null)
         {
-            // If the id is claimed for another shard, that other transaction may still fail. So the result is retryable, and not a
-            // conflict.
+            // If another transaction has reserved the id for another shard, that transaction may still fail. So the result is retryable,
+            // and not a conflict.
             return isDenied ? new Route(home, Answer: OnItsWay(id)) : new Route(home);
         }
 
-        // If the command's own shard already has the id, that shard treats it as an idempotent retry or a conflict, so a denied claim does
-        // not matter.
+        // If the command's own shard already has the id, that shard treats the command as an idempotent retry or a conflict. It then does
+        // not matter that the id could not be reserved.
         return holder == home
             ? new Route(home, IsKnown: true)
             : new Route(Answer: new CommandResult.Refused(new Refusal(

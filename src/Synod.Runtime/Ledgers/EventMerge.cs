@@ -82,8 +82,9 @@ internal sealed class EventMerge
     }
 
     /// <summary>
-    /// Plans the next round of reads. It divides a budget of entries to scan among the shards that stopped before the end of a full page,
-    /// beginning with the shard that is furthest behind. An empty list means that reading is done.
+    /// Plans how many more entries each shard scans in the next round of reads. The budget is divided among the shards that have not yet
+    /// read as far as a full merged page would reach. The shard that is furthest behind comes first. An empty list means that reading is
+    /// done.
     /// </summary>
     private List<(int Shard, int Allowance)> PlanRound(int budget)
     {

@@ -20,8 +20,8 @@ internal sealed class EventWatch
     public async ValueTask<IReadOnlyList<ulong>> WaitAsync(
         LedgerShards ledger, EventFilter filter, EventPage empty, TimeSpan wait, CancellationToken cancellationToken)
     {
-        // A reader that has not reached the end of the chain does not join. It would start the shared scan in the past, and delay every
-        // reader that joins later.
+        // A reader that has not reached the end of the chain does not join the scan that waiting readers share. It would start that scan in
+        // the past, and delay every reader that joins later.
         var mayShare = empty.IsAtEnd && filter is { Prefix.Length: > 0, HasBalances: false };
         if (!mayShare || Join(ledger, filter, ledger.PositionsIn(empty.Next)) is not var (scan, reader))
         {
@@ -37,7 +37,8 @@ internal sealed class EventWatch
         return ShardPositions.Join([.. reader.From.Zip(scanned, (own, shared) => own.Entries < shared.Entries ? shared : own)]);
     }
 
-    // False if the timelines differ. Such positions cannot be compared, since only the shard knows which entries a recovery has lost.
+    // True if each of these positions is at or beyond its counterpart. False if their timelines differ, which means that a recovery with
+    // data loss lies between them. Such positions cannot be compared, since only the shard knows which entries were lost.
     private static bool IsAtOrBeyond(ShardPosition[] these, ShardPosition[] those) =>
         these.Zip(those).All(pair => pair.First.Timeline == pair.Second.Timeline && pair.First.Entries >= pair.Second.Entries);
 
@@ -118,7 +119,10 @@ internal sealed class EventWatch
         public TaskCompletionSource<ShardPosition[]> Woken { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>The waiting readers and their shared position. It changes only under the lock, and ends with its last reader.</summary>
+    /// <summary>
+    /// One scan for new events: the waiting readers and their shared position. It changes only under the lock, and ends when its last
+    /// reader leaves.
+    /// </summary>
     private sealed class Scan(EventFilter filter, ShardPosition[] from)
     {
         private readonly Dictionary<string, HashSet<Reader>> _byPrefix = [];

@@ -15,13 +15,13 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     // The timeout for reading the format for the status, which must respond even while the store does not.
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
 
-    // The highest format that the store is known to have, and for which no check of the other processes is outstanding.
+    // The highest store format that is safe to use: the store is known to have it, and no check for older processes is outstanding.
     private volatile int _settled;
 
     // A lower bound of the store's format.
     private volatile int _known = store?.FormatAtOpening ?? StoreFormats.First;
 
-    // True from just before the format is raised until the second check of the other processes has passed.
+    // True from just before the format is raised until a second check, made after the raise, has found no process that is too old.
     private volatile bool _isInDoubt;
 
     /// <inheritdoc cref="ShardOptions.MaxFormat"/>
@@ -36,7 +36,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     /// <summary>The other processes that use the store; null if there are none.</summary>
     public IFormatPeers? Peers { get; init; }
 
-    /// <summary>Has a warning if the store's format is already above <see cref="MaxFormat"/>; otherwise empty.</summary>
+    /// <summary>Contains one warning if the store's format is already above <see cref="MaxFormat"/>; otherwise empty.</summary>
     public IReadOnlyList<string> Warnings => _known > MaxFormat
         ? [$"The store already has format {_known}, so --max-format {MaxFormat} (MaxFormat in .NET) cannot keep it open to "
                 + "older versions. "
@@ -46,7 +46,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     /// <summary>The pseudo-feature that is given as the reason when an operator explicitly raises the store to the newest format.</summary>
     internal static StoreFeature OnRequest { get; } = new(StoreFormats.Newest, "an operator's request");
 
-    /// <summary>Logs the <see cref="Warnings"/>, at a start.</summary>
+    /// <summary>Logs the <see cref="Warnings"/>. Called at startup.</summary>
     public void LogWarnings()
     {
         foreach (var warning in Warnings)
@@ -65,7 +65,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
             _isInDoubt = true;
             await RaiseAsync(feature, cancellationToken);
 
-            // An older process may have opened the store between the first check and the write.
+            // Check again: an older process may have opened the store between the first check and the write of the new format.
             await CheckProcessesAsync(feature.Format, cancellationToken);
             _settled = Math.Max(_settled, feature.Format);
             _isInDoubt = false;
@@ -106,7 +106,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     public async ValueTask<bool> HasAsync(int format, CancellationToken cancellationToken)
     {
         // The store's format alone is not enough: an older silo may have opened the store before the format was raised, and joined the
-        // cluster afterwards. Such a silo would, for example, post a grant without its expiry.
+        // cluster afterwards. Such a silo would, for example, post a credit that should expire without its expiry.
         if (Peers?.IsAnyKnownOlder(format) == true)
         {
             return false;
@@ -252,7 +252,9 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     private static partial void LogRaising(ILogger log, string warning);
 }
 
-/// <summary>The other processes that use a store. An old or restricted one among them prevents raising the store format.</summary>
+/// <summary>
+/// The other processes that use a store. The store format cannot be raised if one of them is too old, or is limited to a lower format.
+/// </summary>
 public interface IFormatPeers
 {
     /// <summary>Lists the other processes that may be running.</summary>

@@ -1,8 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Raises the store format when an index has grown so large that it needs to split its runs. If an earlier release created the store, the
-/// operator is only advised to raise the format, since that would prevent a rollback.
+/// Raises the store format when an index has grown so large that it needs to split its sorted runs, which older versions cannot read. If an
+/// earlier release created the store, the format is not raised automatically, since that would prevent a rollback. The operator is then
+/// advised to raise it.
 /// </summary>
 internal static class IndexFormat
 {
@@ -11,8 +12,8 @@ internal static class IndexFormat
     private static StoreFeature Feature => StoreFeature.SplitIndex;
 
     /// <summary>
-    /// Waits until the index needs splits, and then retries until the store format allows them. <paramref name="gate"/> must know the
-    /// store's other processes.
+    /// Waits until the index needs to split its sorted runs, and then retries until the store format allows that. <paramref name="gate"/>
+    /// must know the store's other processes.
     /// </summary>
     /// <param name="splits">Says whether this process's index needs splits and may make them; null if the index never splits.</param>
     /// <param name="gate">Checks and raises the store format.</param>
@@ -28,7 +29,8 @@ internal static class IndexFormat
 
         await splits.Due.WaitAsync(stop);
 
-        // The index completes Due in the middle of appending a block. Yield, so that the work below does not run inside that append.
+        // The index completes the Due task in the middle of appending a block. Yield, so that the work below does not run inside that
+        // append.
         await Task.Yield();
         while (!splits.AreAllowed && !await TryAllowAsync(splits, gate, store, stop))
         {

@@ -41,7 +41,8 @@ public sealed partial class LedgerShards
         }
     }
 
-    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
+    // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
+    // up.
     private async Task<CommandResult[]> RunTogetherAsync(Command[] items, IReadOnlyList<Route> routes, ClaimedIds? ids, Validity switches)
     {
         CommandResult[] results;
@@ -92,7 +93,8 @@ public sealed partial class LedgerShards
         var answers = await SubmitWithRetriesAsync(home, Array.ConvertAll(routed, item => items[item]), validity);
         foreach (var (item, result) in routed.Zip(answers))
         {
-            // CrossShard can still come up here, because only the coordinator shard knows which accounts a reversal affects.
+            // A CrossShard refusal (the batch spans several shards) is still possible here, because only the coordinator shard knows which
+            // accounts a reversal affects.
             if (result is CommandResult.Refused { Why: ({ Item: not null } or { Code: RefusalCode.CrossShard }) and var refusal })
             {
                 var faulty = refusal.Item is { } sent ? routed[sent] : item;
@@ -107,8 +109,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Sends the items to their shard, and resends them as long as a refusal may be due to prepared legs of cross-shard transactions. Gives
-    /// up after the submit timeout.
+    /// Sends the items to their shard, and resends them as long as a refusal may be due to funds set aside for cross-shard transactions
+    /// (prepared legs). Gives up after the submit timeout.
     /// </summary>
     private async Task<IReadOnlyList<CommandResult>> SubmitWithRetriesAsync(IShard home, Command[] items, Validity validity)
     {
@@ -137,14 +139,15 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Resolves the prepared legs that may have caused a refusal, or waits for them. Returns true if the item should be retried, and false
-    /// if the refusal is final.
+    /// Commits, releases or waits for the prepared legs (parts of unfinished cross-shard transactions) that may have caused a refusal.
+    /// Returns true if the item should be retried, and false if the refusal is final.
     /// </summary>
     private async Task<bool> ShouldRetryAsync(IShard home, Command item, Refusal why, Contention contention)
     {
         if (why.Code == RefusalCode.Undecided)
         {
-            // A prepared leg of a different transaction has the item's id. That leg may still be released, which would free the id.
+            // The item's id is in use by a prepared leg: this shard's part of a different, cross-shard transaction. That leg may still be
+            // released, which would free the id.
             await _across.Resolver.ResolveAsync(home, TransactionRouter.NewId(item)!.Value);
             await contention.PauseAsync(CancellationToken.None);
             return true;
@@ -160,8 +163,8 @@ public sealed partial class LedgerShards
     }
 
     // Returns the index of the first item that does not stay on the batch's shard, because it is routed to another shard or has an account
-    // there; -1 if there is none. An item whose id claim was denied is checked too, since the rival claim may come from another item of
-    // this batch.
+    // there; -1 if there is none. An item is checked even if its id could not be reserved, since another item of this batch may be the one
+    // that reserved the id.
     private int FindItemOnOtherShard(Command[] items, IReadOnlyList<Route> routes)
     {
         int[] placed = [.. Enumerable.Range(0, items.Length).Where(item => routes[item].Answer is not CommandResult.Refused)];

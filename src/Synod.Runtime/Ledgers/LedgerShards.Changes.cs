@@ -4,8 +4,9 @@ namespace Synod.Runtime;
 public sealed partial class LedgerShards
 {
     /// <summary>
-    /// Delays the response to an account change until the account's older prepared legs are resolved. The change must apply to every
-    /// transaction that is decided after the response, but those legs were checked before the change and could be decided later.
+    /// Delays the response to an account change until the account's older prepared legs (its parts of unfinished cross-shard transactions)
+    /// are resolved. The change must apply to every transaction that is decided after the response, but those legs were checked before the
+    /// change and could be decided later.
     /// </summary>
     private async Task<CommandResult> ResolveBeforeAsync(IShard shard, ChangeAccount change, CommandResult.Done done)
     {
@@ -35,12 +36,12 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Closes the books for the time before a date. First every shard stops deciding transactions effective before the date. Then all
-    /// earlier decisions are recorded by their participants, and each shard records that its books are settled.
+    /// Closes the books for the time before a date. First every shard stops deciding transactions effective before the date. Then every
+    /// shard posts its parts of the cross-shard transactions that were already decided, and each shard records that its books are settled.
     /// </summary>
     /// <returns>
-    /// The refusal or failure of a shard, if there is one. Otherwise one shard's result, which is an idempotent retry only if it is one on
-    /// every shard.
+    /// The refusal or failure of a shard, if there is one. Otherwise one shard's result, which is marked as an idempotent retry only if the
+    /// closing was a retry on every shard.
     /// </returns>
     public async ValueTask<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken)
     {
@@ -53,11 +54,11 @@ public sealed partial class LedgerShards
         }
 
         // This read also checks availability: a shard that cannot write still reports its head, but fails here. The other shards must not
-        // close their books without it.
+        // close their books without that shard.
         var settings = await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
 
-        // Refuse a new closing of a sealed ledger here. A sealed shard itself accepts both steps of a closing, since it cannot tell a new
-        // closing from one that another shard has already begun.
+        // Refuse here to begin closing the books of a sealed ledger (one whose writes were stopped for its deletion). A sealed shard itself
+        // accepts both steps of a closing, since it cannot tell a new closing from one that another shard has already begun.
         if (settings.Any(one => ShardStage.In(one).State != LedgerState.Open) && heads.All(head => head.Closing.Before < before))
         {
             return new CommandResult.Refused(ShardStage.Sealed(info.Name));
@@ -96,7 +97,9 @@ public sealed partial class LedgerShards
         };
     }
 
-    /// <summary>Makes a shard commit or release all of its prepared legs that their coordinator shards have decided.</summary>
+    /// <summary>
+    /// Makes a shard commit or release its prepared legs (its parts of cross-shard transactions) whose transactions are decided.
+    /// </summary>
     internal async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);

@@ -7,9 +7,10 @@ namespace Synod.Runtime;
 public sealed partial class LedgerShards
 {
     /// <summary>
-    /// Periodically commits or releases the prepared cross-shard legs that are left on a shard. Runs until it is cancelled.
+    /// Periodically commits or releases the prepared legs (parts of cross-shard transactions) that are left on a shard. Runs until it is
+    /// cancelled.
     /// </summary>
-    /// <param name="shard">The shard whose legs are checked, as the process that hosts it accesses it.</param>
+    /// <param name="shard">The shard whose legs are checked, as accessed from within its own process.</param>
     /// <param name="log">Logs unexpected errors.</param>
     /// <param name="cancellationToken">Ends it, within <see cref="ShardOptions.HoldCheckPeriod"/>.</param>
     public Task KeepHoldsAsync(IShard shard, ILogger log, CancellationToken cancellationToken) =>
@@ -91,8 +92,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Retries a refused command if the refusal may not be final, for example because prepared legs of cross-shard transactions caused it.
-    /// Otherwise returns the refusal.
+    /// Retries a refused command if the refusal may not be final, for example because it was caused by funds set aside for cross-shard
+    /// transactions. Otherwise returns the refusal.
     /// </summary>
     private async Task<CommandResult> ReconsiderAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
     {
@@ -103,7 +104,7 @@ public sealed partial class LedgerShards
                 { MayPass: true } => await RetryAsync(shard, command, validity, refused),
                 { Code: RefusalCode.Undecided } => await RetryAfterHoldAsync(shard, command, validity),
 
-                // The original was still in flight when the reversal was routed, and it spans several shards.
+                // The transaction to reverse spans several shards. Routing missed that, because the transaction was still in flight.
                 { Code: RefusalCode.CrossShard } => await RunAcrossAsync(shard, command, validity) ?? refused,
                 _ => refused,
             };
@@ -121,8 +122,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Retries a command that was refused while an account had prepared legs, until the result no longer depends on those legs or the
-    /// timeout has passed.
+    /// Retries a command that was refused while an account had prepared legs (amounts set aside for cross-shard transactions), until the
+    /// result no longer depends on those legs or the timeout has passed.
     /// </summary>
     private async Task<CommandResult> RetryAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
     {
@@ -156,8 +157,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Retries a command whose id is in use by a prepared leg of a different transaction on the shard. That leg may still be released,
-    /// which frees the id. If the leg remains, the result is a retryable failure.
+    /// Retries a command whose id is in use by a prepared leg: the shard's part of a different, cross-shard transaction. That leg may still
+    /// be released, which frees the id. If the leg remains, the result is a retryable failure.
     /// </summary>
     private async Task<CommandResult> RetryAfterHoldAsync(IShard shard, Command command, Validity validity)
     {
@@ -173,8 +174,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// If a command has posted, captured, voided or replaced a pending transaction, updates that transaction's legs on the other shards in
-    /// the background. A participant that misses the update later asks the coordinator shard.
+    /// If a command has posted, captured, voided or replaced a pending transaction, updates that transaction's parts (legs) on the other
+    /// shards in the background. A shard that misses the update later asks the coordinator shard.
     /// </summary>
     private void Follow(IShard home, Command command, CommandResult result)
     {

@@ -5,7 +5,8 @@ public sealed partial class LedgerShards
 {
     /// <inheritdoc cref="EventPage.LedgerCreatedAt"/>
     /// <remarks>
-    /// Also null for the ledger directory, and if this object was created without reading the ledger's record from that directory.
+    /// Also null for the ledger directory (the list of ledgers), and if this object was created without reading the ledger's record from
+    /// that directory.
     /// </remarks>
     internal Timestamp? CreatedAt => info.Members is null && info.CreatedAt != default ? info.CreatedAt : null;
 

@@ -16,8 +16,8 @@ public sealed partial class LedgerShards
         var across = batch.HasAcross ? new CrossShardBatch(_across, batch, new CommandResults(payments.Length)) : null;
         if (await TryClaimInTimeAsync(batch, across?.Facts ?? Task.CompletedTask) is not { } ids)
         {
-            // Let each payment run alone, since a single id may be the cause: another shard may have that id, or its index page may be
-            // unreadable.
+            // Let each payment run alone, since a single id may have made the whole group fail: another shard may have that id, or its
+            // index page may be unreadable.
             Array.ForEach(payments, one => one.Result.TrySetResult(null));
             return;
         }
@@ -36,8 +36,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Claims a group's transaction ids, and waits for <paramref name="facts"/>, the lookup of assets and earlier attempts. Returns null if
-    /// either fails or is slow, and then releases the claim in the background.
+    /// Reserves (claims) the transaction ids of a group of payments, and waits for <paramref name="facts"/>, the lookup of assets and
+    /// earlier attempts. Returns null if either fails or is slow, and then releases the claim in the background.
     /// </summary>
     private async Task<ClaimedIds?> TryClaimInTimeAsync(RoutedBatch batch, Task facts)
     {

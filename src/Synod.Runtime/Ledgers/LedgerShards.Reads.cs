@@ -39,8 +39,8 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>
-    /// Waits until any shard has more entries than its item in <paramref name="sizes"/>, or fails. The wait is shortened to the time that
-    /// one query to a shard may take.
+    /// Waits until any shard fails, or has more entries than <paramref name="sizes"/> gives for that shard. The wait is shortened to the
+    /// time that one query to a shard may take.
     /// </summary>
     internal async Task GrowthAsync(IReadOnlyList<ulong> sizes, TimeSpan wait, CancellationToken cancellationToken)
     {
@@ -60,8 +60,8 @@ public sealed partial class LedgerShards
             return new LedgerView(info, heads);
         }
 
-        // Merge the recoveries that all shards know, since a single shard may lack one. It may have skipped a timeline that the next
-        // recovery replaced at once, or a read replica may not have copied the start of the timeline yet.
+        // Merge all shards' lists of recoveries with data loss, since one shard's list may be incomplete. A shard may have skipped a
+        // recovery that the next one replaced at once. And a read replica may not yet have copied the shard's first block after a recovery.
         var ofShards = await AskEachAsync(new ListSetbacks(), cancellationToken);
         var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
         {

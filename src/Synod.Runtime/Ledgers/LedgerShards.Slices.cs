@@ -41,8 +41,8 @@ public sealed partial class LedgerShards
                     results.TryAnswer(next++, CommandResults.AnswerOf(answers, i).WithoutBlock());
                 }
 
-                // Stop after a failure. Later slices would run before the failed command's retry, and each could wait just as long for the
-                // same shard.
+                // Stop after a failure. The later slices of the batch would run before the failed command's retry, and each could wait just
+                // as long for the same shard.
                 if (FindFailure(answers) is { } failure)
                 {
                     FailRest(failure);
@@ -51,7 +51,7 @@ public sealed partial class LedgerShards
         }
         catch (Exception e) when (next > 0 && e is UnavailableException or StoreException or NoQuorumException)
         {
-            // The earlier slices have taken effect, so the request as a whole must not be refused.
+            // The earlier slices of the batch have taken effect, so the request as a whole must not be refused.
             FailRest(e);
         }
 

@@ -1,14 +1,14 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Retries commands that a shard rejected because their ids were claimed in an outdated term of the <see cref="IdRegister"/>
-/// (docs/internals/cross-shard.md, "Unique ids").
+/// Retries commands that a shard rejected because the reservation of their transaction ids had become void. That happens when the
+/// <see cref="IdRegister"/> begins a new term, which fences off its earlier reservations (docs/internals/cross-shard.md, "Unique ids").
 /// </content>
 public sealed partial class LedgerShards
 {
     /// <summary>
-    /// Executes commands on several shards. If a shard rejects a command because the id register's term has ended, the command's id is
-    /// claimed again and the command is resent.
+    /// Executes commands on several shards. A shard rejects a command if the reservation of its transaction id is void, because the id
+    /// register has begun a new term. The id is then reserved again, and the command is resent.
     /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitToSeveralAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
@@ -44,8 +44,8 @@ public sealed partial class LedgerShards
         : RouteAndSubmitAsync(commands, cancellationToken);
 
     /// <summary>
-    /// Returns the indexes of the commands to resend: those that failed because the id register's term had ended, and all later refused
-    /// commands, which may have depended on them.
+    /// Returns the indexes of the commands to resend: those that failed because the reservation of their ids had become void (the id
+    /// register began a new term), and all later refused commands, which may have depended on them.
     /// </summary>
     private static int[] FindToResend(IReadOnlyList<CommandResult> results)
     {

@@ -99,7 +99,8 @@ public sealed partial class LedgerShards(
                 : results;
     }
 
-    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
+    // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
+    // up.
     private async Task RunAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
     {
         await Task.WhenAll(
@@ -125,7 +126,7 @@ public sealed partial class LedgerShards(
     private async ValueTask<IReadOnlyList<CommandResult>> RouteAndSubmitAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
-        // Checked before any id is claimed: a malformed command cannot be routed, and a shard's exception would come too late.
+        // Checked before any transaction id is reserved: a malformed command cannot be routed, and a shard's exception would come too late.
         ThrowIfMalformed(commands);
         var start = time.GetTimestamp();
         var (results, overtaken) = await RunAsync(commands, cancellationToken);
@@ -155,7 +156,8 @@ public sealed partial class LedgerShards(
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // The retry failed. The overtaken commands keep their refusals, and the results of the others must still be returned.
+            // The retry failed. The commands that were to be retried keep their refusals, and the results of the others must still be
+            // returned.
         }
 
         return results;
@@ -174,7 +176,7 @@ public sealed partial class LedgerShards(
         }
         catch
         {
-            // Nothing was submitted yet, so the claims can be released.
+            // Nothing was submitted yet, so the reserved transaction ids can be released.
             if (ids is not null)
             {
                 await ids.ReleaseUnusedAsync();
@@ -187,7 +189,8 @@ public sealed partial class LedgerShards(
         return (results, BatchOrder.FindOvertaken(commands, results, across.ContainsKey));
     }
 
-    // Takes no cancellation token, because the claim on the transaction ids must be released even if the caller gives up.
+    // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
+    // up.
     private async Task<CommandResult[]> RunAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, ClaimedIds? ids,
         IReadOnlyDictionary<int, CrossShardTransaction> across)

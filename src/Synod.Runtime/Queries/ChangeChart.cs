@@ -44,8 +44,8 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
 
     private async Task<Chart> NextAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // Shard 0 gets each change first and is read last, so another shard can have a higher revision only after a restore. The next
-        // revision is therefore chosen above those of all shards.
+        // Choose the chart's next revision above those of all shards, since after a restore another shard can be ahead of shard 0. That
+        // cannot happen otherwise, because shard 0 gets each change first and is read last.
         var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.AskAsync(new FindChart(), cancellationToken).AsTask()));
         var current = await ledger.Shards[0].AskAsync(new FindChart(), cancellationToken);
 

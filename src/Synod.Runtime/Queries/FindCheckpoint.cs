@@ -5,8 +5,8 @@ namespace Synod.Runtime;
 /// <summary>The newest signed checkpoint of a shard; null if the ledger has no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Log">
-/// The timeline that the checkpoint must belong to; null for any. If that timeline has ended, the query throws a
-/// <see cref="HistoryLostException"/>.
+/// The timeline (branch of history, begun by a recovery with data loss) that the checkpoint must belong to; null for any. If that timeline
+/// has ended, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
 public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
 {

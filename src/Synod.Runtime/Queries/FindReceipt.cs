@@ -15,7 +15,7 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // A receipt of metadata must include the newest version, so it skips this shortcut and always confirms leadership first.
+        // First try without confirming leadership. A receipt of metadata skips this shortcut, because it must include the newest version.
         if (Of != ReceiptOf.Metadata && await FindPartsAsync(ledger, cancellationToken) is { } found)
         {
             return found;
@@ -57,8 +57,8 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
             return first;
         }
 
-        // Only the entry that created a pending transaction names its legs on other shards. So if this receipt is for the entry that ended
-        // the transaction, the creating entry is needed too.
+        // Only the entry that created a pending transaction names the transaction's parts (legs) on other shards. So if this receipt is for
+        // the entry that ended the transaction, the creating entry is needed too.
         var parts = new List<string> { first };
         var entry = EntryCodec.Decode(ReceiptBundle.Parse(first).Parts[^1].Entry);
         if (entry is ResolutionEntry && await home.AskAsync(new FindReceipt(Id, ReceiptOf.Creation), cancellationToken) is { } reservation)
@@ -79,8 +79,8 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
 }
 
 /// <summary>
-/// The receipt of the entry that opened an account; null if there is no such account. It proves the account's asset, which the entry of a
-/// transaction on one shard does not have.
+/// The receipt of the entry that opened an account; null if there is no such account. It proves the account's asset. The receipt of a
+/// single-shard transaction cannot do that, since its entry names no assets.
 /// </summary>
 /// <param name="Id">The account.</param>
 public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>

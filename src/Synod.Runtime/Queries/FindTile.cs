@@ -13,8 +13,8 @@ namespace Synod.Runtime;
 /// <param name="Number">Its number within the level.</param>
 /// <param name="Width">How many hashes, 1 to 256.</param>
 /// <param name="Log">
-/// The timeline whose log is read. If that timeline ended before the requested hashes, the query throws a
-/// <see cref="HistoryLostException"/>.
+/// The timeline (branch of history) whose log is read. A recovery with data loss ends a timeline. If that timeline ended before the
+/// requested hashes, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
 public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
@@ -61,8 +61,8 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Tim
 /// <param name="Number">The tile's number.</param>
 /// <param name="Width">How many entries, 1 to 256.</param>
 /// <param name="Log">
-/// The timeline whose log is read. If that timeline ended before the requested entries, the query throws a
-/// <see cref="HistoryLostException"/>.
+/// The timeline (branch of history) whose log is read. A recovery with data loss ends a timeline. If that timeline ended before the
+/// requested entries, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
 public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timeline Log = default)
     : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>

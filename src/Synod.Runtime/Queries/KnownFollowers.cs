@@ -48,7 +48,8 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
 
     async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // The ledger directory has no configuration entries, and those of a consortium ledger are shared with the other members.
+        // Two kinds of ledger cannot store the registration. The ledger directory (the list of ledgers) has no configuration entries, and a
+        // consortium ledger would share the entry with the other members.
         if (ledger.Info.Name == LedgerName.Directory || ledger.Info.Members is not null)
         {
             return false;

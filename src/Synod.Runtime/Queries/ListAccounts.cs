@@ -31,14 +31,15 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         return AccountList.Merge(pages, Limit);
     }
 
-    // Reads one shard's page, resolves its prepared legs with their coordinator shards, and reads again if any leg was settled. In the
-    // first read, every transaction decided before this call is either in the totals or a prepared leg. A leg that appears only in a later
-    // read was decided after the call began, or is undecided, so it can normally be ignored. But it may replace a pending transaction that
-    // was just released, so another round follows whenever a pending leg has ended.
+    // Reads one shard's page so that it reflects every transaction decided before this call. In the first read, such a transaction is
+    // either in the totals, or is still a prepared leg (this shard's part of a cross-shard transaction, not yet posted). So the decided
+    // legs are committed or released, and the page is read again if there were any. A leg that is new in a later read was not decided
+    // before this call, so it can normally be ignored. The exception is a leg that replaces a pending transaction which was just released.
+    // So another round follows whenever the leg of a pending transaction has ended.
     private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
-        // The rounds are limited, so that a busy shard cannot delay the list forever. A replacement that is prepared after the last round
-        // shows as a prepared leg.
+        // The rounds are limited, so that a busy shard cannot delay the list forever. If a pending transaction is replaced after the last
+        // round, its replacement shows as a prepared leg (an amount set aside, outside the account's totals).
         const int MaxRounds = 3;
 
         var page = await shard.AskAsync(this, cancellationToken);

@@ -1,15 +1,15 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Lists the grants that have an amount left, by expiry and then by account. Each grant is read at some moment after the query arrived. A
-/// page may have fewer than <paramref name="Limit"/> grants, or none, even if more pages follow.
+/// Lists the grants (credits that expire) that have an amount left, by expiry and then by account. Each grant is read at some moment after
+/// the query arrived. A page may have fewer than <paramref name="Limit"/> grants, or none, even if more pages follow.
 /// </summary>
 /// <param name="Filter">Which grants.</param>
 /// <param name="After">The <see cref="GrantList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many grants, 1 to 1,000.</param>
 public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit) : ShardQuestion<GrantList>, ILedgerQuestion<GrantList>
 {
-    /// <summary>The maximum number of accounts with grants that one page examines on each shard.</summary>
+    /// <summary>The maximum number of accounts with grants (credits that expire) that one page examines on each shard.</summary>
     internal const int MaxHolders = 10_000;
 
     /// <inheritdoc/>
@@ -52,8 +52,8 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
 
             if (!holder.AsSpan().StartsWith(first.AsSpan()))
             {
-                // The account is outside the prefix. If it sorts before the prefix, skip ahead to the prefix within this expiry. Otherwise
-                // skip to the next expiry.
+                // The list is sorted by expiry and then by account, and this account lacks the prefix. If the account sorts before the
+                // prefix, skip ahead to the prefix within this expiry. Otherwise skip to the next expiry.
                 last = new GrantPlace(holder.AsSpan().SequenceCompareTo(first.AsSpan()) < 0 ? JustBefore(expiry) : expiry);
                 continue;
             }

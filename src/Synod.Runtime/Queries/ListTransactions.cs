@@ -10,7 +10,9 @@ namespace Synod.Runtime;
 /// <param name="After">The <see cref="TransactionList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
 /// <param name="PartOf">Only the captures of this pending transaction; null for any transaction.</param>
-/// <param name="PostedAmounts">True to match the filter against <see cref="TransactionView.PostedOrReserved"/>.</param>
+/// <param name="PostedAmounts">
+/// True to filter by the finally posted amounts (<see cref="TransactionView.PostedOrReserved"/>) instead of the original ones.
+/// </param>
 public sealed record ListTransactions(
     TransactionFilter Filter, ChainPlace? After, int Limit, TransactionId? PartOf = null, bool PostedAmounts = false)
     : ShardQuestion<TransactionList>, ILedgerQuestion<TransactionList>

@@ -26,7 +26,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
 
     async ValueTask<BalanceProof?> ILedgerQuestion<BalanceProof?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // A strong read first commits the legs that other shards have decided.
+        // This strong read first posts the account's parts of any cross-shard transactions that other shards have decided.
         if (await ledger.AskAsync(new FindAccount(Id), cancellationToken) is not { } view)
         {
             return null;
@@ -49,7 +49,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
             ?? await StateAsync(shard, cancellationToken);
         if (end == begin)
         {
-            // The starting entry is still the current balance, so its receipt is the whole proof.
+            // The entry at which the proof starts still records the current balance, so that entry's receipt is the whole proof.
             return new BalanceProof(file.ToString(), null);
         }
 
@@ -137,7 +137,7 @@ internal sealed record FindStatedBalance(AccountId Id, Timestamp Since) : ShardQ
         var (account, size, signer) = shard.Read(
             state => (state.TryGetAccount(Id, out var found) ? found : null, state.TreeSize, state.Signers.Newest!));
 
-        // The receipt of an entry from before a change of the signing key would not verify with the key that is published now.
+        // Ignore an entry from before a change of the signing key: its receipt would not verify with the key that is published now.
         return await shard.StatedBalancesAsync(Id, size, 1, cancellationToken) is [var newest]
             && newest.After == account?.Totals && newest.Place.Timestamp >= Since && newest.Place.Index > signer.Position
             ? newest.Place.Index

@@ -24,7 +24,8 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
             throw new RefusedException(new(RefusalCode.BooksOpen, $"The books are not closed before {Before}: close them first."));
         }
 
-        // After the books are closed, each shard has posted all its legs dated before the closing, so only the account's shard is read.
+        // Only the account's shard is read. Once the books are closed, each shard has posted its part of every cross-shard transaction
+        // dated before the closing.
         var shard = ledger.ShardOf(Id);
         var past = new Past(Before, Array.ConvertAll(heads, ShardCut.After));
         if (await shard.AskAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])

@@ -22,7 +22,7 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
     public int Count => _parts.Length;
 
     /// <summary>
-    /// Creates the query for the entries of a receipt or balance proof that this ledger issued. Only their positions are kept.
+    /// Creates the query for the entries of a receipt or balance proof that this ledger issued. Only the entries' positions are kept.
     /// </summary>
     public static ProveWitnessed Of(string file) => new(ReceiptBundle.Parse(file).Parts.Select(
         part => (ShardOrigin.TryParse(Checkpoint.Parse(part.Note.Text).Origin, out var origin) ? origin.Shard.Number : 0, part.Index)));
@@ -63,7 +63,7 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
     }
 }
 
-/// <summary>A witnessed receipt or statement, or why there is none.</summary>
+/// <summary>A receipt or balance proof with the witnesses' cosignatures, or why there is none.</summary>
 /// <param name="File">Its text; null if there is a problem.</param>
 /// <param name="Problem">A sentence that says why the ledger cannot give the proof; null on success.</param>
 public sealed record WitnessedProof(string? File, string? Problem);

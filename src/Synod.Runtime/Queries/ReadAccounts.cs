@@ -19,9 +19,10 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
         var contention = ledger.Across.NewContention();
         while (true)
         {
-            // Accounts on one shard are read from one block, which is already a snapshot. Accounts on several shards are read twice, and in
-            // between the coordinator shards are asked about their prepared legs. If no account changed, all had these states during the
-            // whole interval, and their remaining legs were undecided at some moment in it.
+            // Accounts on one shard are read from one block, which is already a snapshot. Accounts on several shards are read twice. If no
+            // account changed, the result is a snapshot too, since all accounts had these states at once between the reads. Their prepared
+            // legs (amounts set aside for cross-shard transactions) are checked with the deciding shards between the reads. So the legs
+            // that remain were still undecided at some moment of that interval.
             var (first, reserved) = await ledger.Across.ReadAsync(
                 () => ReadOnceAsync(ledger, cancellationToken),
                 read => read.Select(r => (r.Shard, r.Version.View?.Holds ?? [])), cancellationToken);

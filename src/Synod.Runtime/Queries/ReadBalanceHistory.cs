@@ -11,7 +11,7 @@ namespace Synod.Runtime;
 /// <param name="Dates">
 /// Only days or months with a posting effective in this range are listed. Balances include all earlier postings.
 /// </param>
-/// <param name="Limit">At most this many steps, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
+/// <param name="Limit">At most this many days or months, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
 /// <param name="TimeZone">The time zone in which days begin. This machine must know it.</param>
 /// <param name="Before">The <see cref="BalanceHistory.Next"/> of the page before; null for the first page.</param>
 /// <param name="Height">The <see cref="BalanceHistory.Height"/> of the page before, so that all pages are of one moment.</param>
@@ -27,7 +27,7 @@ public sealed record ReadBalanceHistory(
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    // The strong read first commits the legs that other shards have decided.
+    // The strong read first posts the account's parts of any cross-shard transactions that other shards have decided.
     async ValueTask<BalanceHistory?> ILedgerQuestion<BalanceHistory?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) => await ledger.AskAsync(new FindAccount(Id), cancellationToken) is null
         ? null
@@ -44,7 +44,8 @@ public sealed record ReadBalanceHistory(
         var calendar = LedgerCalendar.TryFind(TimeZone, out var found) ? found : throw new UnavailableException(
             UnavailableReason.Stopped, $"This host does not know the time zone {TimeZone}. {MissingTimeZone.Advice}");
 
-        // Search one day or month beyond the current one, because a leg gets its date from another shard, whose clock may be ahead.
+        // Search one day or month beyond the current one, because a cross-shard posting gets its date from the deciding shard, whose clock
+        // may be ahead.
         var end = (int)Math.Min(Before ?? ulong.MaxValue, (ulong)NumberOf(calendar.DayOf(shard.Read(state => state.HeadTimestamp))) + 2);
         var steps = new List<(int Number, StatementPeriod Totals)>();
         await AddAsync(0, end, new StatementPeriod(await TotalsAsync(0), await TotalsAsync(end)));
@@ -77,8 +78,8 @@ public sealed record ReadBalanceHistory(
             shard.TotalsBeforeAsync(head, new DatedPlace(BeginOf(before, calendar), 0), cancellationToken);
     }
 
-    // Returns the start of the day or month with this number, clamped to the requested dates. Number 0 starts at timestamp 0 in every time
-    // zone.
+    // Returns the start of the day or month with this number (counted from 1970), clamped to the requested dates. Number 0 starts at
+    // timestamp 0 in every time zone.
     private Timestamp BeginOf(int number, LedgerCalendar calendar)
     {
         var begin = number > 0 && calendar.TryFind(FirstDayOf(number).ToDateTime(TimeOnly.MinValue), out var moment) ? moment : default;

@@ -47,9 +47,9 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     }
 
     /// <summary>
-    /// Fixes how much of each shard's chain the read includes, and makes the accounts' shards post every leg of an included transaction.
-    /// Such a leg was prepared before its decision, and so before this method resolves the prepared legs. Another process may have resolved
-    /// a leg already, so each shard confirms its leadership once more.
+    /// Chooses how much of each shard's chain the read includes. Then it makes the accounts' shards post their parts (legs) of all decided
+    /// cross-shard transactions. That misses no included transaction, because a leg is always prepared before its transaction is decided.
+    /// Another process may have posted a leg already, so each of these shards first confirms its leadership once more.
     /// </summary>
     private async Task<IReadOnlyList<ShardCut>> CutAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -94,8 +94,9 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
     }
 
     /// <summary>
-    /// Corrects an account's totals for a leg that is on the other side of the cut than its decision. A leg posted before position
-    /// <paramref name="size"/> is subtracted, because its decision is not included. A leg posted later is added.
+    /// Corrects an account's totals for a leg (this shard's part of a cross-shard transaction) when the read includes only one of the leg
+    /// and its decision. A leg posted before position <paramref name="size"/> is in the totals although its decision is not included, so it
+    /// is subtracted. A leg posted later is missing although its decision is included, so it is added.
     /// </summary>
     private static AccountView Correct(AccountView view, PostedLeg leg, ulong size)
     {

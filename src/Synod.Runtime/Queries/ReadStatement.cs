@@ -18,7 +18,7 @@ public sealed record ReadStatement(
     ReadConsistency Consistency = ReadConsistency.Strong, ulong? Height = null)
     : ShardQuestion<StatementPage?>, ILedgerQuestion<StatementPage?>
 {
-    /// <summary>The most lines of a page.</summary>
+    /// <summary>The maximum number of lines in a page.</summary>
     public const int MaxLimit = 1_000;
 
     /// <inheritdoc/>
@@ -49,7 +49,8 @@ public sealed record ReadStatement(
     }
 
     /// <summary>
-    /// Fetches the references for the lines of cross-shard transactions, since only the coordinator shard stores a reference.
+    /// Fills in the client's reference on each statement line of a cross-shard transaction. The reference must be fetched, since only the
+    /// shard that decided the transaction stores it.
     /// </summary>
     private static async ValueTask<IReadOnlyList<StatementEntry>> WithReferencesAsync(
         IReadOnlyList<StatementEntry> lines, LedgerShards ledger, CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using System.Text;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Adds up the posted totals of accounts across all shards. A shard posts its leg of a cross-shard transaction some time after the
+/// Adds up the posted totals of accounts across all shards. A shard posts its part (leg) of a cross-shard transaction some time after the
 /// decision, so the shards' own sums need not balance. The query therefore adds up each shard, and then corrects the sums for such legs, so
 /// that each transaction counts on all shards or on none (docs/internals/cross-shard.md, "Sums"). The result reflects one instant during
 /// the call, except with <see cref="SumFilter.At"/> or on a read replica. A future date is refused, unless it belongs to a period
@@ -21,7 +21,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     /// <summary>The maximum number of sums in an HTTP response.</summary>
     public const int MaxSums = 10_000;
 
-    /// <summary>The most prefixes in <see cref="SumFilter.Under"/>.</summary>
+    /// <summary>The maximum number of prefixes in <see cref="SumFilter.Under"/>.</summary>
     public const int MaxUnder = 100;
 
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(50);
@@ -68,8 +68,8 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
             return AccountSum.Merge(all);
         }
 
-        // Every transaction in the sums is decided, so all its legs are posted or at least prepared. Post the prepared ones now, so that
-        // the search below finds them.
+        // Make each shard post its prepared legs (its parts of cross-shard transactions) that are decided, so that the search below finds
+        // them. Every transaction in the sums is decided, so each of its legs is already posted or at least prepared.
         await Task.WhenAll(shards.Select(shard => ResolveAsync(ledger, shard, cancellationToken)));
         var sizes = Array.ConvertAll(sums, shard => shard.Size);
         var legs = await Task.WhenAll(shards.Select(
@@ -87,8 +87,8 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>
-    /// The sums of each shard, and for each shard the position from which to search for legs that need a correction. <c>From</c> is null if
-    /// the blocks around the summed position must be searched instead.
+    /// The sums of each shard, and for each shard the position from which to search for cross-shard postings that the sums count on only
+    /// some of their shards. <c>From</c> is null if the blocks around the summed position must be searched instead.
     /// </returns>
     private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -140,8 +140,9 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     }
 
     /// <summary>
-    /// Returns the corrections of the sums for one leg. The leg is added if its shard was summed before posting it. It is subtracted if the
-    /// coordinator shard was summed before deciding it.
+    /// Returns the amounts to add to the sums so that a cross-shard transaction counts on all of its shards or on none. One shard's part
+    /// (the leg) is added if that shard was summed before posting the leg. The leg is subtracted if the coordinator shard was summed before
+    /// deciding the transaction.
     /// </summary>
     private IEnumerable<AccountSum> Correct(PostedLeg leg, ulong size, Func<AccountId, bool> isSummed)
     {
@@ -168,8 +169,8 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     }
 
     /// <summary>
-    /// Resolves a shard's prepared legs, so that the decided ones are posted. Legs of transactions that are still pending are skipped,
-    /// because there may be many.
+    /// Makes a shard post or release its prepared legs (its parts of cross-shard transactions) that are decided. Legs of transactions that
+    /// are still pending are skipped, because there may be many.
     /// </summary>
     private static async Task ResolveAsync(LedgerShards ledger, IShard shard, CancellationToken cancellationToken)
     {
@@ -211,7 +212,7 @@ internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? 
         shard.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }
 
-/// <summary>Asks a coordinator shard which of the given transactions are still pending and have no capture.</summary>
+/// <summary>Asks a coordinator shard which of the given transactions are still pending, with no part posted yet.</summary>
 /// <param name="Ids">The transactions.</param>
 internal sealed record ListReserved(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<TransactionId>>
 {

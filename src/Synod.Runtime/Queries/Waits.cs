@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Waits until a reader may have new events, without returning them, so that a waiting caller holds no memory. The answer is the
-/// <see cref="ShardPositions"/> at which to read next.
+/// Waits until a reader may have new events. It does not return the events, so that a waiting caller holds no memory. The answer is the
+/// cursor (<see cref="ShardPositions"/>) at which to read next.
 /// </summary>
 /// <param name="Filter">Which events.</param>
 /// <param name="Empty">The reader's last page, which had no events.</param>

@@ -60,7 +60,8 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
     public IReadOnlyList<DebitLimitUsage>? DebitLimits { get; init; }
 
     /// <summary>
-    /// The balance, less the amounts that pending transactions and prepared legs may still take. The overdraft is not included.
+    /// The balance, less the amounts that pending transactions and prepared legs (funds set aside for cross-shard transactions) may still
+    /// take. The overdraft is not included.
     /// </summary>
     public BigInteger Available
     {
@@ -75,8 +76,8 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
     }
 
     /// <summary>
-    /// Returns the account with the given prepared legs moved from <see cref="Holds"/> into its pending totals. The caller passes the legs
-    /// that their coordinator shards have confirmed as pending transactions.
+    /// Returns the account with the given prepared legs (amounts set aside for cross-shard transactions) moved from <see cref="Holds"/>
+    /// into its pending totals. The caller passes only legs whose transactions are pending, as confirmed by the shards that decide them.
     /// </summary>
     internal ListedAccount WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {

@@ -10,7 +10,8 @@ namespace Synod.Runtime;
 internal class NewEntries(EntryPlace first, IReadOnlyList<Hash256> leaves)
 {
     /// <summary>
-    /// A plain <see cref="NewEntries"/> for the same entries. Unlike a <see cref="BlockAnswers"/>, it does not keep the block in memory.
+    /// A copy of this object with only the entries' position and leaf hashes. The subclass <see cref="BlockAnswers"/> keeps the whole block
+    /// in memory, and this copy does not.
     /// </summary>
     public NewEntries Places => field ??= new NewEntries(first, leaves);
 
@@ -36,7 +37,8 @@ internal delegate IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId>
 /// </summary>
 /// <param name="shard">The number of its shard.</param>
 /// <param name="draft">
-/// The sealed draft of the block. Only its block and hashes are kept, so a retained result does not keep the draft alive.
+/// The finished draft in which the block was built. Only the block and its hashes are kept, so a retained result does not keep the draft
+/// alive.
 /// </param>
 /// <param name="accountsOf">Returns the current state of the given accounts, leaving out those that the shard does not have.</param>
 internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accountsOf)
@@ -101,10 +103,10 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
 public static class FreshTransaction
 {
     /// <summary>
-    /// Returns the transaction that the result carries, or else builds the transaction as it was after its own block. Returns null if the
-    /// caller must look it up instead: for an idempotent retry, a block that another process built, an entry that creates no transaction,
-    /// and a transaction that a later entry of the block changed. A capture or a refund also gives null, because its response needs the
-    /// reference of the original transaction.
+    /// Returns a command's transaction without a lookup: from the command's result if it is there, or else from the block that created the
+    /// transaction, as of the end of that block. Returns null if the caller must look it up instead: for an idempotent retry, a block that
+    /// another process built, an entry that creates no transaction, and a transaction that a later entry of the block changed. A capture or
+    /// a refund also gives null, because its response needs the reference of the original transaction.
     /// </summary>
     public static TransactionView? Find(CommandResult.Done done)
     {

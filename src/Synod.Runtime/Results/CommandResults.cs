@@ -39,17 +39,21 @@ public abstract record CommandResult
     /// <param name="IsRepeat">True if it repeats an earlier command of the same preview.</param>
     public sealed record Previewed(IReadOnlyList<Transfer> Transfers, IReadOnlyList<ListedAccount> Accounts, bool IsRepeat) : CommandResult
     {
-        /// <summary>The effects that the command would have on grants; null if it has none, or if an older silo responded.</summary>
+        /// <summary>
+        /// The effects that the command would have on grants (credits that expire); null if it has none, or if an older silo responded.
+        /// </summary>
         public IReadOnlyList<GrantChange>? GrantChanges { get; init; }
 
         /// <summary>
-        /// True if the command would create a pending transaction. The amounts that it draws from grants are then only reserved.
+        /// True if the command would create a pending transaction. The amounts that it takes from grants (credits that expire) are then
+        /// only reserved.
         /// </summary>
         public bool Reserves { get; init; }
 
         /// <summary>
-        /// The expired grants to which the command would return an amount. What is left of such a grant would lapse at once, but
-        /// <see cref="Accounts"/> still includes it. Null if there are none, or if an older silo responded.
+        /// The grants (credits that expire) that have already expired, and to which the command would return an amount. The rest of such a
+        /// grant would go back at once to the account that gave it, but <see cref="Accounts"/> still includes that rest. Null if there are
+        /// none, or if an older silo responded.
         /// </summary>
         public IReadOnlyList<ListedGrant>? Lapses { get; init; }
     }

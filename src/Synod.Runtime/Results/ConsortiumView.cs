@@ -33,7 +33,10 @@ public sealed record MemberView(Member Member)
     /// <summary>True if the member has responded in the last few seconds.</summary>
     public bool IsConnected { get; init; }
 
-    /// <summary>True if the member votes. False while a member whose journal of ballots is new is not yet allowed to vote.</summary>
+    /// <summary>
+    /// True if the member votes. False during the wait that a member must observe if its journal (the file of its own earlier votes) is
+    /// new.
+    /// </summary>
     public bool TakesPart { get; init; }
 
     /// <summary>The height of the member's newest block; null if the member has sent nothing since this process started.</summary>
@@ -49,7 +52,8 @@ public sealed record MemberView(Member Member)
     public TimeSpan? ClockAhead { get; init; }
 
     /// <summary>
-    /// True if the member has sent a block 2 that does not follow the local block 1, so its chain has a different first block.
+    /// True if the member's chain has a different first block than the local chain. This shows when the member sends a block 2 that does
+    /// not follow the local block 1.
     /// </summary>
     public bool HasOtherFirstBlock { get; init; }
 

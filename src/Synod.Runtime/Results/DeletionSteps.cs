@@ -3,7 +3,9 @@ namespace Synod.Runtime;
 /// <summary>A page of ledger deletions, read from one process's state of the ledger directory (the list of ledgers).</summary>
 /// <param name="Origin">The name of the directory's log. Positions in logs with different names cannot be compared.</param>
 /// <param name="Size">How many entries the directory's chain has.</param>
-/// <param name="Page">The deletions whose latest step was recorded after the requested position, in the order of those steps.</param>
+/// <param name="Page">
+/// The deletions that have advanced since the requested position in the directory's chain, sorted by the position of their latest step.
+/// </param>
 public sealed record DeletionSteps(string Origin, ulong Size, IReadOnlyList<LedgerDeletion> Page)
 {
     /// <summary>The maximum number of deletions in a page. A page with fewer is the last one.</summary>

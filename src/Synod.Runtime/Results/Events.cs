@@ -32,11 +32,12 @@ public enum EventKinds
     /// <summary>All of the kinds above. The kinds below are not included.</summary>
     All = 63,
 
-    /// <summary>A transaction's metadata was changed. It is not in <see cref="All"/>, since older readers do not know it.</summary>
+    /// <summary>A transaction's metadata was changed. It is not in <see cref="All"/>, since older readers do not know this kind.</summary>
     MetadataChanged = 64,
 
     /// <summary>
-    /// A shard posted its leg of a transaction that another shard decided. Only readers that ask for balances get these events.
+    /// A shard posted its part of a cross-shard transaction that another shard decided. Only readers that ask for balances get these
+    /// events.
     /// </summary>
     Committed = 128,
 
@@ -74,8 +75,8 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
 
     internal bool Fits(LedgerEvent happened) => Prefix.Length == 0 || happened.Accounts.Any(HasPrefix);
 
-    // A posted leg matches only through the accounts of its own shard, because the coordinator shard's event has already reported the whole
-    // transaction.
+    // A Committed event reports one shard's part of a cross-shard transaction. It matches the filter only through that shard's accounts,
+    // because the deciding shard's event has already reported the whole transaction.
     internal bool Fits(EventKinds kind, IEnumerable<BalanceChange> balances) => Crosses is { } limit
         ? balances.Any(change => HasPrefix(change.Account) && change.Crosses(limit))
         : kind != EventKinds.Committed || balances.Any(change => HasPrefix(change.Account));
@@ -89,8 +90,8 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
 /// <param name="Before">The posted balance before the entry.</param>
 /// <param name="Balance">The posted balance after it.</param>
 /// <param name="Available">
-/// The posted balance after the entry, less the amounts of pending transactions. Prepared legs are not subtracted, because the figure comes
-/// from the account's statement, which does not show them.
+/// The posted balance after the entry, less the amounts of pending transactions. Prepared legs (funds set aside for cross-shard
+/// transactions) are not subtracted, because the figure comes from the account's statement, which does not show them.
 /// </param>
 public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Before, BigInteger Balance, BigInteger Available)
 {
@@ -98,8 +99,8 @@ public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Be
 }
 
 /// <summary>
-/// An entry that a client's command or a timeout caused, as readers of events get it. A cross-shard transaction has one event, on its
-/// coordinator shard. Readers that ask for balances also get one event for each leg that another shard posts.
+/// An event in a ledger's feed: an entry that a client's command or a timeout caused. A cross-shard transaction has one event, on the shard
+/// that decides it. Readers that ask for balances also get an event whenever another shard posts its part (leg) of the transaction.
 /// </summary>
 /// <param name="Place">Where the entry is.</param>
 /// <param name="Entry">The entry.</param>
@@ -113,8 +114,8 @@ public sealed record BalanceChange(AccountId Account, Asset Asset, BigInteger Be
 public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata)
 {
     /// <summary>
-    /// The entry's timeline. Only the timeline and the place together identify an event, because a recovery with data loss can put a
-    /// different entry at the same place.
+    /// The entry's timeline: the branch of the ledger's history that it is in. Only the timeline and the place together identify an event,
+    /// because a recovery with data loss can put a different entry at the same place.
     /// </summary>
     public Timeline Timeline { get; init; }
 
@@ -137,8 +138,8 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     public TransferList? Rest { get; init; }
 
     /// <summary>
-    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
-    /// of version 1.8 responded.
+    /// The accounts that this transaction used and its replacement does not. Null unless the transaction was voided by being replaced with
+    /// another, and null if a silo of version 1.8 responded.
     /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
@@ -201,7 +202,7 @@ public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEv
 /// <param name="Last">The place of the last entry that was examined; null if the shard has no later entry.</param>
 public sealed record ShardEvents(IReadOnlyList<LedgerEvent> Events, ulong Next, ChainPlace? Last)
 {
-    /// <summary>The timeline of the entry before <see cref="Next"/>.</summary>
+    /// <summary>The timeline of the entry before <see cref="Next"/>. Each recovery with data loss begins a new timeline.</summary>
     public Timeline Timeline { get; init; }
 
     /// <summary>

@@ -1,6 +1,9 @@
 namespace Synod.Runtime;
 
-/// <summary>A coordinator shard's response when asked about a leg that another shard has prepared.</summary>
+/// <summary>
+/// The outcome of a cross-shard transaction, as reported by the shard that decides it (the coordinator shard). It says what to do with one
+/// prepared leg, which is another shard's part of the transaction.
+/// </summary>
 /// <param name="Outcome">The outcome of the transaction.</param>
 /// <param name="Decision">
 /// The coordinator shard's entry that records the decision; empty while the transaction is undecided or pending.
@@ -14,24 +17,27 @@ public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, 
     public Timestamp? EffectiveAt { get; init; }
 
     /// <summary>
-    /// The partial capture that this decision posts, which more captures may follow; null if the pending transaction is not captured in
-    /// parts.
+    /// The part of a pending transaction that this decision posts. More parts may follow. Null if the transaction is not posted in parts.
     /// </summary>
     public CapturedPart? Part { get; init; }
 }
 
-/// <summary>The outcome of a transaction, for one of its legs.</summary>
+/// <summary>The outcome of a cross-shard transaction, as it applies to one leg (one shard's part of the transaction).</summary>
 public enum HoldOutcome
 {
     /// <summary>The coordinator shard has not decided yet.</summary>
     Undecided,
 
-    /// <summary>The transaction is pending: the leg must stay prepared until the transaction is posted, is voided or expires.</summary>
+    /// <summary>
+    /// The transaction is pending: the shard must keep its part (leg) set aside until the transaction is posted, is voided or expires.
+    /// </summary>
     Reserved,
 
-    /// <summary>The transaction is posted: the leg must be committed.</summary>
+    /// <summary>The transaction is posted: the shard must post its part (leg) too.</summary>
     Committed,
 
-    /// <summary>The transaction will never be posted, or only with another leg: this leg must be released.</summary>
+    /// <summary>
+    /// The shard must release its prepared part (leg). Either the transaction will never be posted, or it will use a different leg.
+    /// </summary>
     Released,
 }

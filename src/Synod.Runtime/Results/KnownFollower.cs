@@ -4,7 +4,9 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A read replica that has registered its address with a ledger. The ledger stores it in a configuration entry.</summary>
+/// <summary>
+/// A read replica that has registered its address with a ledger. The ledger stores it in a configuration entry on its chain.
+/// </summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Seen">The last day, in UTC, on which it has asked for blocks.</param>
 public sealed record KnownFollower(string Address, DateOnly Seen)

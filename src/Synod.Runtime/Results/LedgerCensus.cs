@@ -1,17 +1,20 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// A summary of the list of ledgers, which a process needs while idle ledgers sleep. It is computed without scanning the list.
+/// A summary of the list of ledgers. A process needs it if the service lets idle ledgers sleep (closes them until they are used). It is
+/// computed without scanning the list.
 /// </summary>
 /// <param name="Count">How many ledgers there are, without the deleted ones.</param>
-/// <param name="OldestOpen">The oldest ledger whose purge has not begun, and that is not a consortium's; null for none.</param>
+/// <param name="OldestOpen">
+/// The oldest ledger, not counting consortium ledgers and those whose purge (the destruction of their blocks) has begun; null for none.
+/// </param>
 /// <param name="Spread">The ledgers that have several shards or belong to a consortium, without the deleted ones.</param>
 /// <param name="Signer">The signing key and log name of the ledger directory (the list of ledgers); null before its first block.</param>
 public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyList<LedgerInfo> Spread, ShardSigner? Signer)
 {
     /// <summary>
-    /// The ledgers that never sleep: those in <see cref="Spread"/>, and <see cref="OldestOpen"/>, which stores the registrations of read
-    /// replicas.
+    /// The ledgers that stay open even when idle. These are the ledgers with several shards or a consortium (<see cref="Spread"/>), and the
+    /// oldest ledger (<see cref="OldestOpen"/>), which stores the registrations of read replicas.
     /// </summary>
     public IEnumerable<LedgerInfo> AlwaysAwake => OldestOpen is { Shards: 1 } oldest ? Spread.Prepend(oldest) : Spread;
 
@@ -29,8 +32,8 @@ public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyLi
     };
 
     /// <summary>
-    /// Returns the candidates for <see cref="OldestOpen"/>, oldest first. It is empty unless the state is that of the ledger directory's
-    /// shard.
+    /// Returns the ledgers that qualify as <see cref="OldestOpen"/>, oldest first. The result is empty unless the state belongs to the
+    /// ledger directory (the list of ledgers).
     /// </summary>
     internal static IEnumerable<LedgerInfo> OpenByAge(ShardState state) =>
         state.LastingLedgersByAge.Select(entry => LedgerInfo.Of(entry, state));

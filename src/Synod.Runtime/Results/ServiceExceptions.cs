@@ -28,8 +28,9 @@ public enum UnavailableReason
     Standby,
 
     /// <summary>
-    /// The command's transaction id was claimed from the register of unique ids in a term that has since ended. The ledger retries with a
-    /// new claim, and reports this reason only after many attempts.
+    /// The reservation (claim) of the command's transaction id is no longer valid. The register that keeps ids unique across shards has
+    /// begun a new term, which voids all earlier claims. The ledger claims the id again and retries, and reports this reason only after
+    /// many attempts.
     /// </summary>
     TermOver,
 
@@ -142,7 +143,7 @@ public sealed class LedgerNotFoundException(string name, bool isDeleted) : Excep
 /// </summary>
 public sealed class NotYetException(string message) : Exception(message)
 {
-    /// <summary>True if the time is an effective date.</summary>
+    /// <summary>True if the read asked for an effective date, rather than for a block, a tree size or a time of recording.</summary>
     public bool IsDate { get; init; }
 }
 

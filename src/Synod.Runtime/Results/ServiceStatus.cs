@@ -17,12 +17,12 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
     public int? Format { get; init; }
 
     /// <summary>
-    /// Counts of the sleeping and awake ledgers; null if the service does not let ledgers sleep. <see cref="Shards"/> leaves out sleeping
-    /// ledgers.
+    /// Counts of the sleeping (idle and closed) and awake ledgers; null if the service does not let ledgers sleep. <see cref="Shards"/>
+    /// leaves out sleeping ledgers.
     /// </summary>
     public SleepStatus? Sleep { get; init; }
 
-    /// <summary>Warnings about its storage, for operators. With several processes, each warning names its process.</summary>
+    /// <summary>Warnings about the service's storage, for operators. With several processes, each warning names its process.</summary>
     public IReadOnlyList<string> Warnings { get; } = LinesOf(Processes, process => process.Warnings);
 
     /// <summary>
@@ -82,7 +82,7 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
 /// <param name="Asleep">How many sleep.</param>
 /// <param name="Overdue">How many sleep although their timed work was due over a minute ago.</param>
 /// <param name="SweptKey">
-/// The id of the signing key that every ledger has changed to; null while the sweep that wakes each ledger once is still running.
+/// The id of the signing key that every ledger has changed to; null while the sweep (a pass that wakes each ledger once) is still running.
 /// </param>
 public sealed record SleepStatus(int Awake, int Asleep, int Overdue, string? SweptKey);
 
@@ -116,7 +116,7 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The health of the acceptors as this process sees it; null if the process does not report it.</summary>
     public Copies? Copies { get; init; }
 
-    /// <summary>Warnings about its storage, for operators.</summary>
+    /// <summary>Warnings about the process's storage, for operators.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>
@@ -125,8 +125,8 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     public IReadOnlyList<string> Mending { get; init; } = [];
 
     /// <summary>
-    /// The reasons why an acceptor may be missing votes that this process is responsible for repairing. Empty if no acceptor is missing
-    /// votes, and null if the process does not report on this.
+    /// The reasons why an acceptor may be missing votes. Only votes that this process is responsible for repairing count. Empty if no
+    /// acceptor is missing votes, and null if the process does not report on this.
     /// </summary>
     public IReadOnlyList<string>? MissingVotes { get; init; }
 
@@ -138,7 +138,7 @@ public sealed record ProcessStatus(string Name, UnavailableException? Unavailabl
     /// <summary>The space on the disk that holds this process's index; null if unknown.</summary>
     public DiskSpace? Disk { get; init; }
 
-    /// <summary>The shards that it leads.</summary>
+    /// <summary>The shards that the process leads.</summary>
     public IReadOnlyList<LedShard> Led { get; init; } = [];
 
     /// <summary>The shards for which this process is a standby, each with the height that it has read.</summary>
@@ -166,18 +166,21 @@ public sealed record Copies(IReadOnlyList<(int Number, string? Problem)> Accepto
 public sealed record LedShard(
     ShardKey Key, UnavailableException? Unavailable, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting)
 {
-    /// <summary>True for a shard that has woken so recently that it may have no standby yet.</summary>
+    /// <summary>True if the shard was reopened after an idle period so recently that it may have no standby yet.</summary>
     public bool HasJustWoken { get; init; }
 
     /// <summary>The hash of the shard's newest block; null if it has no block, or if version 1.5 sent or stored this report.</summary>
     public Hash256? Hash { get; init; }
 
-    /// <summary>When the current leader took over; null during its first recovery, or if a version before 1.7 sent this report.</summary>
+    /// <summary>
+    /// When the current leader took over; null while that leader is still recovering the shard for the first time, or if a version before
+    /// 1.7 sent this report.
+    /// </summary>
     public LeaderTerm? Term { get; init; }
 
     /// <summary>
-    /// Returns a reason if all shards of all ledgers refuse writes; null if any shard accepts writes or is still starting. Deleted ledgers
-    /// are ignored. If there are no ledgers, the shard of the ledger directory is checked instead.
+    /// Returns why no write is possible, if all shards of all ledgers refuse writes; null if any shard accepts writes or is still starting.
+    /// Deleted ledgers are ignored. If there are no ledgers, the shard of the ledger directory (the list of ledgers) is checked instead.
     /// </summary>
     public static UnavailableException? WhyNoWrites(IEnumerable<LedShard> shards)
     {

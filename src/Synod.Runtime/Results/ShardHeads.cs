@@ -6,7 +6,8 @@ namespace Synod.Runtime;
 public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
 {
     /// <summary>
-    /// The report may omit sleeping shards whose newest block is at or before this time. Null if the report omits no shard.
+    /// The time after which the report is complete. It may omit a sleeping (idle and closed) shard whose newest block is no later than
+    /// this. Null if the report omits no shard.
     /// </summary>
     public Timestamp? CompleteAfter { get; init; }
 
@@ -17,7 +18,8 @@ public sealed record ShardHeads(Timestamp Now, IReadOnlyList<LedShard> Led)
     public bool HasAllChanges { get; init; }
 
     /// <summary>
-    /// True if this report includes every sleeping shard that <see cref="Since"/> would have to return for the given time.
+    /// True if this report includes every shard with a block later than the given time, even the sleeping (idle and closed) ones.
+    /// <see cref="Since"/> then gives a complete result for that time.
     /// </summary>
     public bool Covers(Timestamp? time) => CompleteAfter is null || time >= CompleteAfter;
 

@@ -26,8 +26,9 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
     public int? MostSums { get; init; }
 
     /// <summary>
-    /// The pattern of <see cref="SumAccounts.Match"/>, set only inside a shard's process. Between silos the pattern is sent as a field of
-    /// the query, because an older silo would ignore an unknown field of the filter and add up all accounts.
+    /// The pattern that account ids must match (<see cref="SumAccounts.Match"/>). It is set only inside a shard's process. Between silos
+    /// the pattern is sent as a field of the query, because an older silo would ignore an unknown field of the filter and add up all
+    /// accounts.
     /// </summary>
     internal string? Match { get; private init; }
 
@@ -44,7 +45,7 @@ public sealed record ShardSize(ulong Entries, ulong Pause);
 /// <param name="Size">How many entries the shard's tree had then.</param>
 public sealed record ShardSums(ulong Size, IReadOnlyList<AccountSum> Sums);
 
-/// <summary>A shard's leg of a cross-shard transaction, which the shard has posted after the coordinator shard's decision.</summary>
+/// <summary>One shard's part (leg) of a cross-shard transaction, posted after the coordinator shard decided the transaction.</summary>
 /// <param name="Position">The position in the shard's tree of the <see cref="HoldCommitted"/>.</param>
 /// <param name="Home">The number of the coordinator shard.</param>
 /// <param name="Decision">The position of the decision in the coordinator shard's tree.</param>

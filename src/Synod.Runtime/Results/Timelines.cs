@@ -2,28 +2,30 @@ using Synod.Proofs;
 
 namespace Synod.Runtime;
 
-/// <summary>A recovery with data loss, which began a new timeline in a ledger (docs/operate/timelines.md).</summary>
+/// <summary>A recovery with data loss, which began a new timeline (branch of history) in a ledger (docs/operate/timelines.md).</summary>
 /// <param name="Timeline">The new timeline.</param>
 /// <param name="Began">The time of the new timeline's first block.</param>
 /// <param name="KeptEntries">For each shard, how many entries survived the recovery.</param>
 public sealed record Setback(Timeline Timeline, Timestamp Began, ValueList<ulong> KeptEntries);
 
-/// <summary>A reader's position in one shard's chain, with the timeline in which it read up to there.</summary>
+/// <summary>
+/// A reader's position in one shard's chain, with the timeline (branch of history) that the reader has followed up to there.
+/// </summary>
 /// <param name="Entries">How many entries are before the position.</param>
 /// <param name="Timeline">The timeline of the last entry before the position.</param>
 public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 
 /// <summary>
 /// Encodes a reader's position in every shard as one list of numbers, which the reader stores and sends back as a cursor. The list has the
-/// number of entries read from each shard. After a recovery with data loss, a separator and each shard's timeline follow. So lost history
-/// is detected even for a client that knows nothing of timelines.
+/// number of entries read from each shard. After a recovery with data loss, a separator and each shard's timeline (its branch of history)
+/// follow. So lost history is detected even for a client that knows nothing of timelines.
 /// </summary>
 /// <remarks>A list may end with the time of its ledger's creation, after the timelines. Versions before 1.10 ignore that number.</remarks>
 public static class ShardPositions
 {
     private const ulong Separator = ulong.MaxValue;
 
-    /// <summary>Writes positions as a list.</summary>
+    /// <summary>Encodes a reader's position in each shard as a cursor, which is a list of numbers.</summary>
     public static ulong[] Join(IReadOnlyList<ShardPosition> positions) =>
     [
         .. positions.Select(position => position.Entries),
@@ -32,7 +34,7 @@ public static class ShardPositions
             : positions.Select(position => (ulong)position.Timeline.Value).Prepend(Separator),
     ];
 
-    /// <summary>Reads a list.</summary>
+    /// <summary>Decodes a cursor into the reader's position in each shard.</summary>
     public static ShardPosition[] Split(IReadOnlyList<ulong> list)
     {
         var entries = list.TakeWhile(number => number != Separator).ToArray();
@@ -40,8 +42,8 @@ public static class ShardPositions
     }
 
     /// <summary>
-    /// Appends the <see cref="EventPage.LedgerCreatedAt"/> to a cursor, so that a ledger of the same name in another store refuses the
-    /// cursor.
+    /// Appends the ledger's creation time (<see cref="EventPage.LedgerCreatedAt"/>) to a cursor, so that a ledger of the same name in
+    /// another store refuses the cursor.
     /// </summary>
     public static ulong[] Bind(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
     {
@@ -55,7 +57,9 @@ public static class ShardPositions
         ];
     }
 
-    /// <summary>True if <see cref="Bind"/> has bound a list to a ledger that was created at another time.</summary>
+    /// <summary>
+    /// True if the cursor belongs to another ledger: the creation time that <see cref="Bind"/> appended differs from the given one.
+    /// </summary>
     internal static bool IsOfAnotherLedger(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
     {
         var index = (2 * Split(list).Length) + 1;

@@ -21,10 +21,10 @@ public enum TransactionStatus
 /// <summary>A filter for transactions. A transaction must match all conditions that are set.</summary>
 public sealed record TransactionFilter
 {
-    /// <summary>The most <see cref="Ids"/> of a request.</summary>
+    /// <summary>The maximum number of <see cref="Ids"/> in a request.</summary>
     public const int MaxIds = 100;
 
-    /// <summary>The most characters of a <see cref="Search"/>.</summary>
+    /// <summary>The maximum length of <see cref="Search"/>, in characters.</summary>
     public const int MaxSearch = 256;
 
     /// <summary>Only the transactions with these ids; null for any. An unknown id finds nothing.</summary>
@@ -51,7 +51,7 @@ public sealed record TransactionFilter
     /// <summary>Only transactions whose newest metadata has none of these keys. Erased metadata counts as having no keys.</summary>
     public ValueList<string> Without { get; init; } = new([]);
 
-    /// <summary>Its status; null for any.</summary>
+    /// <summary>Only transactions with this status; null for any.</summary>
     public TransactionStatus? Status { get; init; }
 
     /// <summary>True for transactions that have <see cref="TransactionView.Reversals"/>, false for the others; null for any.</summary>
@@ -97,8 +97,8 @@ public sealed record TransactionFilter
     internal TransactionId? PartOf { get; init; }
 
     /// <summary>
-    /// True to compare amounts with <see cref="TransactionView.PostedOrReserved"/> instead of the original amounts. Like
-    /// <see cref="PartOf"/>, it is sent between silos as a field of the query.
+    /// True to filter by the amounts that were finally posted (<see cref="TransactionView.PostedOrReserved"/>) instead of the original
+    /// amounts. Like <see cref="PartOf"/>, it is sent between silos as a field of the query.
     /// </summary>
     internal bool PostedAmounts { get; init; }
 
@@ -117,7 +117,9 @@ public sealed record TransactionFilter
         && (PartOf is null || entry.Additions?.Capture?.Reservation == PartOf)
         && ((PostedAmounts && entry is TransactionReserved) || Fits(entry.Transfers, assets));
 
-    /// <summary>True if the status, posted amounts, reversals and metadata of a transaction match. The view needs its assets.</summary>
+    /// <summary>
+    /// True if the status, posted amounts, reversals and metadata of a transaction match. The caller must have filled in the view's assets.
+    /// </summary>
     internal bool Fits(TransactionView view) =>
         (Status is null || view.Status == Status)
         && (!PostedAmounts || Fits(view.PostedOrReserved(), view.Assets))

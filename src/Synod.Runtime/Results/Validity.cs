@@ -5,8 +5,8 @@ namespace Synod.Runtime;
 /// that was delayed, in the network or behind a block whose outcome is unknown, cannot take effect after its sender has given up on it.
 /// </summary>
 /// <param name="Term">
-/// The term of the register of unique ids in which the commands' new transaction ids were claimed (docs/internals/cross-shard.md, "Unique
-/// ids"); 0 if no id was claimed. A shard that knows a newer term refuses the commands.
+/// The fencing number of the register that keeps transaction ids unique, as it was when the commands' new ids were reserved there
+/// (docs/internals/cross-shard.md, "Unique ids"); 0 if no id was reserved. A shard that knows a newer term refuses the commands.
 /// </param>
 /// <param name="NotAfter">
 /// The deadline: the latest timestamp of a block that may contain the commands, by the shard's clock; null for none.
@@ -26,8 +26,8 @@ public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
     public bool IsRider { get; init; }
 
     /// <summary>
-    /// The clock reading from which <see cref="NotAfter"/> was estimated, if the reading may come from another shard. The receiving shard
-    /// refuses the commands unless its own clock agrees with the reading.
+    /// The clock reading from which the deadline (<see cref="NotAfter"/>) was estimated. It is set only if the reading may come from a
+    /// shard other than the receiving one. The receiving shard refuses the commands unless its own clock agrees with the reading.
     /// </summary>
     public LeaderTime? BorrowedTime { get; init; }
 
@@ -38,12 +38,12 @@ public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
     internal bool IsGathered { get; init; }
 
     /// <summary>
-    /// An optional callback for a call that had to be resent, and must now wait until its lost first attempt can no longer take effect.
-    /// Before that wait, the callback receives the index and result of each command whose outcome is already certain. It is not sent to
-    /// other processes.
+    /// An optional callback that delivers results early. A call that had to be resent may have to wait until its lost first attempt can no
+    /// longer take effect. Before that wait, the callback receives the index and result of each command whose outcome is already certain.
+    /// The callback is not sent to other processes.
     /// </summary>
     internal Action<int, CommandResult>? OnFinal { get; init; }
 
-    /// <summary>True if the commands must be executed together, in one draft.</summary>
+    /// <summary>True if the commands must be executed together, in one draft block.</summary>
     internal bool IsIndivisible => IsAtomic || IsPreview;
 }

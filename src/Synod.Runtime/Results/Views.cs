@@ -15,18 +15,18 @@ public readonly record struct Seen(int Shard, ulong Height, Hash256 Hash);
 /// <param name="CreatedAt">When it was created.</param>
 public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt)
 {
-    /// <summary>The time zone of its days and months: see <see cref="LedgerCalendar"/>.</summary>
+    /// <summary>The time zone of the ledger's days and months: see <see cref="LedgerCalendar"/>.</summary>
     public string TimeZone { get; init; } = LedgerCalendar.Utc;
 
     /// <summary>1 if accounts whose ids have the same first part are on one shard; otherwise null. See <see cref="ShardLayout"/>.</summary>
     public int? Together { get; init; }
 
-    /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null.</summary>
+    /// <summary>The hash of the consortium's member list, if a consortium decides the ledger's blocks; otherwise null.</summary>
     public Hash256? Members { get; init; }
 
     /// <summary>
-    /// The set of acceptors on which the chains of this ledger's shards begin. If the store's base set of acceptors is newer, that set
-    /// applies instead.
+    /// The set of acceptors on which the chains of this ledger's shards begin. If the store's current set of acceptors (its base set) is
+    /// newer, the chains begin on that set instead.
     /// </summary>
     public AcceptorSetId FirstSet { get; init; }
 
@@ -34,7 +34,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     public ShardLayout Layout => new(Shards, Together);
 
     /// <summary>
-    /// How far the ledger's deletion had progressed when this record was read; null if the ledger was never sealed for deletion.
+    /// How far the ledger's deletion had progressed when this record was read; null if no deletion has begun.
     /// </summary>
     public LedgerDeletion? Deletion { get; init; }
 
@@ -42,8 +42,8 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     public LedgerState State => Deletion?.State ?? LedgerState.Open;
 
     /// <summary>
-    /// True if the ledger is deleted, and only its tombstone remains. It must never be opened, because a shard that finds no stored blocks
-    /// would start a new chain.
+    /// True if the ledger is deleted, and only the record of its deletion remains. The ledger must never be opened, because a shard that
+    /// finds no stored blocks would start a new chain.
     /// </summary>
     public bool IsDeleted => Deletion is { IsDeleted: true };
 
@@ -95,7 +95,7 @@ public sealed record ShardHead(
     /// <summary>How far the shard has progressed in the deletion of its ledger, if at all.</summary>
     public LedgerState State { get; init; }
 
-    /// <summary>The block's timeline.</summary>
+    /// <summary>The block's timeline. Each recovery with data loss begins a new timeline.</summary>
     public Timeline Timeline { get; init; }
 
     /// <summary>The current ledger time of the shard, which never goes back.</summary>
@@ -143,20 +143,21 @@ public sealed record AccountView(
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
     /// <summary>
-    /// The prepared legs that belong to pending transactions of other shards. A strong read learns this from their coordinator shards, and
-    /// counts the legs in the pending totals. A local read does not ask, and leaves the legs in <see cref="Holds"/>.
+    /// The account's prepared legs (amounts set aside for cross-shard transactions) whose transactions are known to be pending. A strong
+    /// read asks the shards that decide those transactions, and counts these legs in the pending totals. A local read does not ask, and
+    /// leaves the legs in <see cref="Holds"/>.
     /// </summary>
     public IReadOnlyList<Hold> Reserved { get; init; } = [];
 
-    /// <summary>Its credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
+    /// <summary>The account's credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
     /// <summary>The account's debit limits with their use, the daily limit first. Empty in a read of the past.</summary>
     public IReadOnlyList<DebitLimitUsage> DebitLimits { get; init; } = [];
 
     /// <summary>
-    /// Returns the account with the given prepared legs moved from <see cref="Holds"/> to <see cref="Reserved"/>, and added to its pending
-    /// totals.
+    /// Returns the account with the given prepared legs (amounts set aside for cross-shard transactions) moved from <see cref="Holds"/> to
+    /// <see cref="Reserved"/>, and added to its pending totals.
     /// </summary>
     internal AccountView WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
     {
@@ -177,7 +178,10 @@ public sealed record AccountView(
 public sealed record StatementPage(
     Account Account, IReadOnlyList<StatementEntry> Lines, ulong? Next, Seen Seen)
 {
-    /// <summary>The account's prepared legs. They get a statement line only when they are posted.</summary>
+    /// <summary>
+    /// The account's prepared legs: amounts set aside for transactions that another shard decides. They get a statement line only when they
+    /// are posted.
+    /// </summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
     /// <summary>The totals at the start and at the end of the requested range of dates; null if the range has no bounds.</summary>
@@ -198,7 +202,7 @@ public sealed record StatementPeriod(Totals Opening, Totals Closing)
 
 /// <summary>The proof of an account's balance, or why there is none.</summary>
 /// <param name="File">One receipt after another (docs/reference/formats.md, "Statement"); null if there is none.</param>
-/// <param name="Problem">Why the requested beginning is invalid; null if it is valid.</param>
+/// <param name="Problem">Why the requested start of the proof's history is invalid; null if it is valid.</param>
 public sealed record BalanceProof(string? File, string? Problem);
 
 /// <summary>The point at which to read past balances: an effective date, and how much of each shard's chain to include.</summary>
@@ -214,16 +218,17 @@ public sealed record Past(Timestamp Before, IReadOnlyList<ShardCut> Known);
 public sealed record PastAccounts(IReadOnlyList<AccountView?> Accounts, IReadOnlyList<ShardCut> Known);
 
 /// <summary>
-/// How much of one shard's chain a read of past balances includes. A transaction that this shard coordinates is included, on all shards,
-/// exactly if its decision is before <paramref name="Size"/>. This shard posts other shards' decisions with a delay, so its legs between
-/// <paramref name="First"/> and <paramref name="Last"/> must be checked one by one.
+/// How much of one shard's chain a read of past balances includes. A cross-shard transaction is included on all of its shards or on none.
+/// If this shard decided it, it is included exactly if the decision is before <paramref name="Size"/>. If another shard decided it, this
+/// shard posts its own part later. So each such posting between <paramref name="First"/> and <paramref name="Last"/> must be checked
+/// against the position of its decision.
 /// </summary>
 /// <param name="First">All postings before this position are included.</param>
 /// <param name="Size">This shard's decisions before this position in its tree are included.</param>
 /// <param name="Last">No posting at or after this position is included.</param>
 public readonly record struct ShardCut(ulong First, ulong Size, ulong Last)
 {
-    /// <summary>The timeline of the entry before <see cref="Last"/>.</summary>
+    /// <summary>The timeline of the entry before <see cref="Last"/>. Each recovery with data loss begins a new timeline.</summary>
     public Timeline Timeline { get; init; }
 
     /// <summary>Returns the cut that includes exactly the entries up to and including the given block.</summary>
@@ -249,8 +254,8 @@ public sealed record StatementEntry(EntryPlace Place, Entry Entry, Totals Before
     public IReadOnlyList<AccountId> OtherSide { get; init; } = [];
 
     /// <summary>
-    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
-    /// of version 1.8 responded.
+    /// The accounts that this transaction used and its replacement does not. Null unless the transaction was voided by being replaced with
+    /// another, and null if a silo of version 1.8 responded.
     /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
@@ -285,7 +290,7 @@ public sealed record TransactionView(
     ReadOnlyMemory<byte>? MetadataSalt,
     Seen Seen)
 {
-    /// <summary>How often its metadata was changed.</summary>
+    /// <summary>How many times the transaction's metadata was changed.</summary>
     public int Revision { get; init; }
 
     /// <summary>
@@ -293,7 +298,7 @@ public sealed record TransactionView(
     /// </summary>
     public IReadOnlyList<TransactionId> Reversals { get; init; } = [];
 
-    /// <summary>Its newest partial refund; null for none.</summary>
+    /// <summary>The transaction's newest partial refund; null for none.</summary>
     public Refund? Refunded { get; init; }
 
     /// <summary>How much of each transfer counts as refunded, if the transaction has a partial or pending refund; otherwise null.</summary>
@@ -306,8 +311,8 @@ public sealed record TransactionView(
     public ValueList<Amount>? Remaining { get; init; }
 
     /// <summary>
-    /// If a replacement voided the transaction, the transaction's accounts that the replacement does not use. Null otherwise, and if a silo
-    /// of version 1.8 responded.
+    /// The accounts that this transaction used and its replacement does not. Null unless the transaction was voided by being replaced with
+    /// another, and null if a silo of version 1.8 responded.
     /// </summary>
     public ValueList<AccountId>? DroppedAccounts { get; init; }
 
@@ -389,6 +394,8 @@ public sealed record LedgerCreation(LedgerInfo? Ledger, CommandResult Result);
 /// </param>
 public sealed record MetadataErasure(int Entries, IReadOnlyList<int> MissingAcceptors)
 {
-    /// <summary>A sentence about each retired acceptor that the erasure did not reach; null for none.</summary>
+    /// <summary>
+    /// A message about each retired acceptor (one that the store no longer uses) that the erasure did not reach; null for none.
+    /// </summary>
     public IReadOnlyList<string>? RetiredAcceptors { get; init; }
 }

@@ -91,8 +91,8 @@ internal static class WebhookSettings
             ? Read(found, PartsOf(found, settings))
             : null;
 
-    // Narrows the settings to those whose names start with the definition's name. It makes one pass and allocates no strings, since a
-    // ledger may have ten thousand settings.
+    // Returns the settings whose names start with the name of a webhook's defining setting. It makes one pass and allocates no strings,
+    // since a ledger may have ten thousand settings.
     private static Setting[] PartsOf(Setting definition, IReadOnlyList<Setting> settings) =>
         [.. settings.Where(other => other.Name.StartsWith(definition.Name, StringComparison.Ordinal))];
 

@@ -28,8 +28,8 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
     }
 
     /// <summary>
-    /// Returns the warnings about the webhooks that are stored in the given shards, with dead webhooks first. After ten warnings, a last
-    /// line gives the number of the others.
+    /// Returns the warnings about the webhooks that are stored in the given shards, starting with those whose delivery was given up. After
+    /// ten warnings, a last line gives the number of the others.
     /// </summary>
     public static IReadOnlyList<string> WarningsOf(IEnumerable<Shard> shards)
     {

@@ -75,8 +75,8 @@ public sealed partial class Webhooks
         });
 
     /// <summary>
-    /// Returns a webhook's current secret as derived from each of the service's signing keys, with the current key's version first. The
-    /// receiver has the version from the key that was current when the secret was created.
+    /// Returns the variants of a webhook's current secret, one derived from each of the service's signing keys. The current key's variant
+    /// comes first. The receiver knows only the variant from the key that was current when the secret was created.
     /// </summary>
     public IReadOnlyList<byte[]> SecretsOf(LedgerName ledger, WebhookState state)
     {

@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Events that a receiver refuses while accepting others.</content>
 public sealed partial class Webhooks
 {
-    /// <summary>The maximum number of failed events that are recorded for one webhook.</summary>
+    /// <summary>The maximum number of failed events (those that the receiver refuses) that are recorded for one webhook.</summary>
     public const int MaxFailed = 100;
 
     /// <summary>

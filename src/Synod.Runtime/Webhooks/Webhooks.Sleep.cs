@@ -1,13 +1,13 @@
 namespace Synod.Runtime;
 
-/// <content>Webhooks of ledgers that may sleep.</content>
+/// <content>Webhooks of ledgers that may sleep, that is, be closed while they are idle.</content>
 public sealed partial class Webhooks
 {
     private static readonly AsyncLocal<bool> Delivering = new();
 
     /// <summary>
     /// An async-local flag that is true inside the task that delivers webhook events, and in everything that it calls. Reads made with this
-    /// flag neither wake a sleeping ledger nor keep a ledger awake.
+    /// flag neither reopen a ledger that was closed for being idle, nor keep a ledger open.
     /// </summary>
     public static bool IsDelivering
     {
@@ -16,8 +16,8 @@ public sealed partial class Webhooks
     }
 
     /// <summary>
-    /// Returns true if a single-shard ledger must stay awake for its webhooks: an event is unsent, waits for a retry, or was sent but is
-    /// not recorded as sent yet.
+    /// Returns true if a single-shard ledger must stay open for its webhooks, even if it is otherwise idle: an event is unsent, waits for a
+    /// retry, or was sent but is not recorded as sent yet.
     /// </summary>
     internal static async Task<bool> HasWorkAsync(Shard shard, CancellationToken cancellationToken)
     {

@@ -144,8 +144,8 @@ public sealed partial class Webhooks
         });
 
     /// <summary>
-    /// Resumes a webhook's delivery, even if it was given up, and returns the webhook; null if there is no such webhook. Failed events that
-    /// will be sent again anyway are removed from the webhook's list of failed events.
+    /// Resumes a webhook's delivery, even if it was given up, and returns the webhook; null if there is no such webhook. If the resumed
+    /// delivery will resend an event that the receiver has refused, that event is removed from the webhook's list of failed events.
     /// </summary>
     /// <param name="name">The webhook.</param>
     /// <param name="from">The <see cref="ShardPositions"/> from which events are sent again; null for where it stopped.</param>
@@ -295,7 +295,7 @@ public sealed record FailedEvent(
     /// </summary>
     public ulong Noted { get; init; }
 
-    /// <summary>The id without the timeline.</summary>
+    /// <summary>The event's shard and position as text. It is the id without the timeline (the branch of the ledger's history).</summary>
     internal string Place => string.Create(CultureInfo.InvariantCulture, $"{Shard}.{Index}");
 
     internal Timeline Timeline => ShardPositions.Split(Next).ElementAtOrDefault(Shard).Timeline;
