@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <content>Creating, revoking, erasing and importing API keys. Each change is attributed to <see cref="Authorship.Current"/>.</content>
 public sealed partial class AccessControl
 {
-    // This many API keys of the largest size fit into one slot of the key log.
+    // This many API keys of the largest size fit into one slot of the key log, the chain that records all changes of the keys.
     private const int MaxKeysPerSlot = 25;
 
     private enum ChangeOutcome
@@ -15,7 +15,10 @@ public sealed partial class AccessControl
 
     private IEntropy Entropy => entropy ?? throw NoKeyStore();
 
-    /// <summary>Creates an API key, without moving the keys from the key document to the key log.</summary>
+    /// <summary>
+    /// Creates an API key wherever the keys are stored now. It never moves them from the key document (one small JSON text) to the larger
+    /// key log.
+    /// </summary>
     /// <returns>The key with its secret, which is not stored; null if the name is taken, or if there is no room for it.</returns>
     /// <exception cref="StoreException">The key may or may not have been created.</exception>
     public async Task<(AccessKey Key, string Secret)?> CreateAsync(
@@ -32,16 +35,16 @@ public sealed partial class AccessControl
     }
 
     /// <summary>
-    /// Creates an API key that does not expire. If the new key has a rate limit or does not fit into the key document, all keys first move
-    /// to the key log.
+    /// Creates an API key that does not expire. If the new key has a rate limit or does not fit into the key document (one small JSON
+    /// text), all keys first move to the key log (a chain on the acceptors).
     /// </summary>
     public Task<(AccessKey Key, string Secret)> CreateAsync(
         string name, IReadOnlyList<Permission> may, int? rate, Func<ValueTask>? requireFormat, CancellationToken cancellationToken) =>
         CreateAsync(name, may, rate, expiresAt: null, requireFormat, cancellationToken);
 
     /// <summary>
-    /// Creates an API key. If the new key has a rate limit, expires, or does not fit into the key document, all keys first move to the key
-    /// log.
+    /// Creates an API key. If the new key has a rate limit, expires, or does not fit into the key document (one small JSON text), all keys
+    /// first move to the key log (a chain on the acceptors).
     /// </summary>
     /// <param name="may">Its permissions.</param>
     /// <param name="rate">Its <see cref="AccessKey.Rate"/>.</param>
@@ -114,8 +117,9 @@ public sealed partial class AccessControl
         keys => keys.Named(name) is { } key ? [RecordNow(KeyStep.Revoked, key.Author, name)] : [], cancellationToken);
 
     /// <summary>
-    /// Moves the keys from the key document to the key log if a revoked key has this name. Call it before <see cref="ForgetAsync"/>. The
-    /// key document keeps no record of an erased key, so importing an older backup would make that key valid again.
+    /// Prepares the erasure of a revoked key's name: call it before <see cref="ForgetAsync"/>. If a revoked key has this name, it moves all
+    /// keys from the key document (one JSON text) to the key log (a chain of all changes). The document would keep no record of the erased
+    /// key, so importing an older backup would make that key valid again.
     /// </summary>
     /// <param name="requireFormat">Raises the store's format to that of the key log, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -167,7 +171,10 @@ public sealed partial class AccessControl
             [.. keys.RevokedAs(name).Take(MaxKeysPerSlot).Select(author => RecordNow(KeyStep.Forgotten, author, null))];
     }
 
-    /// <summary>Moves the API keys from the key document to the key log, unless they are already there.</summary>
+    /// <summary>
+    /// Moves the API keys from the key document (one small JSON text) to the key log (a chain on the acceptors), unless they are already
+    /// there.
+    /// </summary>
     /// <param name="requireFormat">Raises the store's format to that of the key log, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="KeyRefusedException">The store cannot have a key log, or its acceptors are changing.</exception>
@@ -194,8 +201,8 @@ public sealed partial class AccessControl
             keys = await WithLockAsync(
                 async () =>
                 {
-                    // A service that has used only tokens has no key document yet, so create one first. A key log without a key document
-                    // counts as damage, and would make the service refuse all keys.
+                    // Create the key document (the JSON text that will point to the key log) if there is none, as in a service that has
+                    // used only tokens. A key log without that document counts as damage, and would make the service refuse all keys.
                     if (_text is not null || await _store!.ReplaceAsync(null, keys.ToString(), cancellationToken))
                     {
                         await log.TryMoveAsync(_store!, cancellationToken);
@@ -268,8 +275,9 @@ public sealed partial class AccessControl
     }
 
     /// <summary>
-    /// Starts over with a single new API key, by writing a key document that contains only that key. The keys in the key log are then no
-    /// longer accepted. It writes only if the document is missing or, with <paramref name="replacesMarker"/>, merely points to the key log.
+    /// Starts over with a single new API key, by writing a key document (the JSON text that a process reads first) with only that key. The
+    /// keys in the key log (the chain of all earlier changes) are then no longer accepted. It writes only if the document is missing or,
+    /// with <paramref name="replacesMarker"/>, merely points to the key log.
     /// </summary>
     /// <returns>The new key and its secret; null if the document was not written.</returns>
     internal async Task<(AccessKey Key, string Secret)?> TryStartOverAsync(
@@ -293,8 +301,8 @@ public sealed partial class AccessControl
         }
     }
 
-    // Erases a name from old versions of the key document and from the key log. It reads the whole log, so it runs without _storeLock:
-    // revocations must not wait for it.
+    // Erases a key's name from both places that store keys: old versions of the JSON key document, and the log of key changes. It reads the
+    // whole log, so it runs without _storeLock: revocations must not wait for it.
     private async Task EraseAsync(string name, ISet<int> missing, CancellationToken cancellationToken)
     {
         await ((_store as DecidedKeys)?.EraseEarlierAsync(missing, cancellationToken) ?? _store!.EraseEarlierAsync(cancellationToken));
@@ -309,8 +317,8 @@ public sealed partial class AccessControl
         });
     }
 
-    // Raises the store format before the first key with an expiry time is stored. Later keys skip the check: a process of an older version
-    // that starts afterwards cannot read the first key's record, and so accepts no key at all.
+    // Raises the store format before the first key with an expiry time is stored. Later such keys need no check for older versions. An
+    // older process that starts after the first one is stored cannot read its record, and so accepts no key at all.
     private async Task AllowExpiryAsync(Func<ValueTask>? requireFormat, CancellationToken cancellationToken)
     {
         if (!(await ReadAsync(cancellationToken)).History(0).Any(record => record.ExpiresAt is not null))
@@ -318,7 +326,7 @@ public sealed partial class AccessControl
             var gate = requireFormat ?? throw new KeyRefusedException(
                 "The first key that expires raises the store's format. Create it through the running service, without --data or --store.");
 
-            // MoveAsync does not call the gate if the keys are already in the key log, so call it again afterwards.
+            // Check the store format again after the move, because MoveAsync skips that check if the keys are already in the key log.
             await MoveAsync(gate, cancellationToken);
             await gate();
         }

@@ -1,7 +1,7 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Accounts for the API keys' memory in the process's <see cref="StateMemory"/>, as part of the state of the ledger directory.
+/// Counts the memory that the API keys use in the process's <see cref="StateMemory"/>, as part of the state of the ledger directory.
 /// </content>
 public sealed partial class AccessControl
 {

@@ -6,8 +6,9 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// This process's view of a service's API keys, which it also creates and revokes. The keys start in one JSON text, the <i>key
-/// document</i>. When they outgrow it, or need rate limits or expiry, they move to the <see cref="KeyLog"/>, and the document becomes a
-/// <i>marker</i> that points to the log. Each process reloads the keys periodically, to learn of changes that other processes have made.
+/// document</i>. When they outgrow it, or need rate limits or expiry, they move to the <see cref="KeyLog"/>, a chain on the acceptors, and
+/// the document becomes a <i>marker</i> that points to the log. Each process reloads the keys periodically, to learn of changes that other
+/// processes have made.
 /// </summary>
 /// <param name="entropy">Makes secrets; null for a service that keeps no keys.</param>
 /// <param name="time">The source of the keys' creation times.</param>
@@ -17,7 +18,10 @@ namespace Synod.Runtime;
 [SuppressMessage("Reliability", "CA1001", Justification = "It lives as long as the process, and no wait handle of the semaphore is used.")]
 public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)
 {
-    /// <summary>What a caller is told while the key log cannot be read. It names no file, since the caller may be anyone.</summary>
+    /// <summary>
+    /// What a caller is told while the key log (the chain that stores the API keys) cannot be read. It names no file, since the caller may
+    /// be anyone.
+    /// </summary>
     public const string ClosedMessage = "This process cannot read the key log now; its own log says why. If the key log is lost for good, "
         + "'synod key create NAME --may administer --start-over', with --data or --store, replaces all keys with a new one.";
 
@@ -29,13 +33,13 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     // By key hash, for each key that a waiting request has used: the source of the token that Watch returns.
     private readonly ConcurrentDictionary<string, CancellationTokenSource> _watched = [];
 
-    // Guarded by _storeLock: the key document as last read, its parsed keys, and whether the store is known to have neither a key document
-    // nor a key log.
+    // Guarded by _storeLock: the key document (the JSON text that has the keys, or points to their log) as last read, its parsed keys, and
+    // whether the store is known to have neither a key document nor a key log.
     private string? _text;
     private AccessKeys? _documentKeys;
     private bool _isKeyless;
 
-    // Guarded by _storeLock: whether this process has ever read a key document.
+    // Guarded by _storeLock: whether this process has ever read a key document (the JSON text that has the keys, or points to their log).
     private bool _hasReadDocument;
 
     // Written under _storeLock. _readAt is when the last successful read began.
@@ -60,7 +64,8 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     public bool IsWaiting => entropy is not null && _store is null;
 
     /// <summary>
-    /// True while this process must refuse all API keys: the key log is damaged, or the keys could not be reloaded for over a minute.
+    /// True while this process must refuse all API keys: the log that stores them is damaged, or the keys could not be reloaded for over a
+    /// minute.
     /// </summary>
     public bool IsClosed => (_usesLog && !_isSound) || AreKeysOld;
 
@@ -70,12 +75,16 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// </summary>
     public bool IsStale => _isSound && AreKeysOld;
 
-    /// <summary>The message for a caller while <see cref="IsClosed"/> or <see cref="IsBehind"/>.</summary>
+    /// <summary>
+    /// The message for a caller whose API key cannot be checked now (see <see cref="IsClosed"/> and <see cref="IsBehind"/>).
+    /// </summary>
     public string ClosedReason => _usesLog
         ? ClosedMessage
         : "This process has not been able to read its API keys for a minute; its own log says why. Try another process, or again later.";
 
-    /// <summary>True if the last read of the key log failed, so that an unknown key may be a valid one.</summary>
+    /// <summary>
+    /// True if the last read of the key log (the chain that stores the API keys) failed, so that an unknown key may be a valid one.
+    /// </summary>
     public bool IsBehind => _usesLog && !_isCurrent;
 
     /// <summary>The problem that <see cref="KeepRefreshingAsync"/> found in its last reload; null if it found none.</summary>
@@ -90,15 +99,15 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <inheritdoc cref="ReplicatedValue.ReadsOnly"/>
     internal bool ReadsOnly { get; init; }
 
-    // True if the keys are stored on a majority of acceptors. Only then are they refused after a minute without a reload. A key document in
-    // the store's primary storage account has no such limit, because the ledgers keep working when that one account is lost.
+    // True if the keys are stored on a majority of the acceptors. Only such keys are refused after a minute without a successful reload.
+    // Keys that are stored in a single storage account stay accepted, because the ledgers keep working when that one account is lost.
     private bool AreKeysOnMajority => _usesLog || (_store is DecidedKeys && _keys is { Keys.Count: > 0 });
 
     private bool AreKeysOld => AreKeysOnMajority && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog;
 
     /// <summary>
-    /// Loads the keys from a store, and uses that store from now on. If the key log cannot be read, the call still succeeds, but
-    /// <see cref="IsClosed"/> is true.
+    /// Loads the keys from a store, and uses that store from now on. If the keys are in the key log (a chain on the acceptors) and that
+    /// cannot be read, the call still succeeds, but all keys are refused (<see cref="IsClosed"/>).
     /// </summary>
     /// <exception cref="StoreException">The key document cannot be read.</exception>
     public Task OpenAsync(IAccessStore store, CancellationToken cancellationToken) => WithLockAsync(
@@ -274,8 +283,9 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
         }
     }
 
-    // Reads the key document. If it is a marker that points to the key log, the last read stays in use while the primary storage account is
-    // unreachable, because only --start-over replaces a marker. A document with keys may have changed, so it must be read.
+    // Reads the key document: a JSON text that either has the keys, or is a marker that points to the key log. If the storage account is
+    // unreachable and the last read found a marker, that marker is reused, because only --start-over replaces one. A document with keys is
+    // never reused, since it may have changed.
     private async ValueTask<string?> ReadTextAsync(IAccessStore store, CancellationToken cancellationToken)
     {
         if (!_isSound || _documentKeys?.MovedTo is null || store.Acceptors is not { } acceptors)

@@ -57,8 +57,9 @@ public sealed partial class AccessKeys
             .Concat(last.Step == KeyStep.Forgotten && name is not null ? [last] : []);
     }
 
-    // Finds the key named "first" that an imported revocation of that name must revoke here too. A revocation from before the key log has
-    // no hash to match. But a restored service creates its first key again, usually from the same secret, which would undo the revocation.
+    // Finds the valid key named "first" here, if an imported revocation of that name must revoke it too. A restored service creates its
+    // first key again, usually from the same secret, which would undo the revocation. The key is matched by name, because revocations from
+    // before the keys moved to the key log have no hash.
     private AccessKey? RecreatedFirst(string? revoked, IReadOnlySet<string> validThere) =>
         revoked == AccessKey.FirstName && Named(revoked) is { CreatedBy: null } first && !validThere.Contains(first.Hash) ? first : null;
 }

@@ -11,13 +11,15 @@ namespace Synod.Runtime;
 public sealed partial class AccessKeys
 {
     /// <summary>
-    /// The maximum length of the key document in characters, so that it fits into one table row. That is enough for about 100 keys.
+    /// The maximum length of the key document (the JSON text with all API keys) in characters, so that it fits into one table row. That is
+    /// enough for about 100 keys.
     /// </summary>
     public const int MostText = 30_000;
 
     private const int Version = 1;
 
-    // The prefix of the pseudo key by which a marker names its slot in the key log. No real key's name can contain a colon.
+    // After the keys have moved to the key log, the key document has only a pseudo key, whose name is this prefix and the log slot that the
+    // keys were copied to. No real key's name can contain a colon.
     private const string Moved = "moved:";
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
@@ -29,8 +31,8 @@ public sealed partial class AccessKeys
     };
 
     /// <summary>
-    /// A key document that locks every caller out, by pointing to a slot that no key log will ever reach. A process that reads it accepts
-    /// no key, and changes none.
+    /// A key document (the JSON text that has the API keys or points to their log) that locks every caller out. It points to a slot that
+    /// the log will never reach. A process that reads it accepts no key, and changes none.
     /// </summary>
     public static string ClosingMarker => MarkerOf(1UL << 62);
 

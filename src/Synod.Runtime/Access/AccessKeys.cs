@@ -21,8 +21,8 @@ public sealed partial class AccessKeys
     private readonly ImmutableDictionary<string, AuthorId[]> _authors = ImmutableDictionary<string, AuthorId[]>.Empty;
     private readonly ImmutableList<KeyRecord> _history = [];
 
-    // The hashes of revoked keys. Keys that were revoked before the move to the key log are missing, since the key document drops their
-    // hashes.
+    // The hashes of revoked keys. It lacks keys that were revoked while all keys were still stored in one JSON document, since that
+    // document drops their hashes.
     private readonly ImmutableHashSet<string> _revokedHashes = [];
 
     /// <summary>Creates a set of API keys.</summary>
@@ -194,7 +194,7 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     /// </summary>
     public Timestamp? ExpiresAt { get; init; }
 
-    /// <summary>Who made or imported it, as in <see cref="KeyRecord.By"/>.</summary>
+    /// <summary>Who created or imported this key, as in <see cref="KeyRecord.By"/>.</summary>
     public AuthorId? CreatedBy { get; init; }
 
     /// <summary>True if the text is a valid key name: see <see cref="NameRule"/>.</summary>

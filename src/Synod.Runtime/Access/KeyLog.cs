@@ -27,7 +27,9 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
     }
 
     /// <summary>Reads the slots that are new since the last call, and returns the keys.</summary>
-    /// <param name="first">The slot into which the key document was copied, as named by the document's marker.</param>
+    /// <param name="first">
+    /// The slot at which reading begins. The keys were copied into it when they moved from the JSON key document to this log.
+    /// </param>
     /// <param name="cancellationToken">Cancels at any point.</param>
     /// <exception cref="FormatException">That slot has no copy of the key document, or a record cannot be read.</exception>
     /// <exception cref="CorruptRecordException">A slot is lost.</exception>
@@ -76,7 +78,7 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
         return _keys;
     }
 
-    /// <summary>Creates the exception for an attempt to move the keys to the key log during a change of the acceptors.</summary>
+    /// <summary>Creates the exception for an attempt to move the keys into this log during a change of the acceptors.</summary>
     public static KeyRefusedException RefuseMove() =>
         new("The keys cannot move to the key log during a change of the acceptors. Try again after it.");
 
@@ -87,7 +89,8 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
     }
 
     /// <summary>
-    /// Makes one attempt to copy the key document into the key log, and to replace the document with a marker that points to the copy.
+    /// Makes one attempt to copy the key document (the JSON text with all keys) into the key log, and to replace the document with a marker
+    /// that points to the copy.
     /// </summary>
     /// <remarks>
     /// The store format must already be raised. That ensures that every later change of the acceptors also copies the key log.
@@ -102,8 +105,9 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
             throw RefuseMove();
         }
 
-        // Make the log non-empty first, and read the key document only after reading the log's end. A concurrent erasure of a name then
-        // either takes the next slot, so that this copy fails, or finds the copy and erases the name in it.
+        // The order keeps an erased name from being copied into the log: make the log non-empty, read its end, and only then read the key
+        // document. If a name is erased concurrently, there are two cases. Either the erasure takes the log's next slot, and this copy
+        // fails. Or the erasure finds this copy, and erases the name in it.
         if (end.Number == 0)
         {
             await _chain.TryReplaceAsync(end, "", cancellationToken);
@@ -130,8 +134,9 @@ internal sealed class KeyLog(StoreAcceptors store, IEntropy entropy, TimeProvide
             return;
         }
 
-        // Fill the next slot, because a concurrent move to the key log may be about to write an old key document with the name into it.
-        // Then read the keys: any key of this name that they lack must be in a later slot, which is not erased.
+        // Write an empty value into the next slot. Otherwise a concurrent move of the keys into this log could still fill it with an old
+        // copy that has the name. Read the keys only afterwards. A key of this name that the read misses is then in a later slot, which
+        // this call does not erase.
         await _chain.TryReplaceAsync(end, "", cancellationToken);
         var keys = await readKeys();
         var versions = new List<TextVersion>();

@@ -2,7 +2,9 @@ using Synod.Consensus;
 
 namespace Synod.Runtime;
 
-/// <summary>Finds and repairs damaged and lost records of the key log (docs/operate/repair.md).</summary>
+/// <summary>
+/// Finds and repairs damaged and lost records of the key log, the chain that records each change of an API key (docs/operate/repair.md).
+/// </summary>
 /// <remarks>
 /// The key log has no hash chain against which a recovered slot could be verified. But a backup has all changes of the keys in order, so
 /// the intact slots before and after a damaged slot show which of those changes the damaged slot contained.
@@ -23,7 +25,7 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
     public long Mended { get; private set; }
 
     /// <summary>Repairs all damaged records, or none.</summary>
-    /// <param name="texts">The store of the key document, whose marker names the first slot of the key log that counts.</param>
+    /// <param name="texts">The store of the key document: the JSON text that names the slot at which readers of the key log begin.</param>
     /// <param name="readSaved">Reads the keys of a backup; null if it has none.</param>
     public async Task RunAsync(IAccessStore texts, Func<AccessKeys?> readSaved)
     {
@@ -37,8 +39,8 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
         {
             var text = await texts.ReadAsync(cancellationToken) ?? throw new FormatException("Its marker is missing. " + GiveUp);
 
-            // Readers ignore the slots before the one that the marker names, and all slots if there is no marker. So those can be repaired
-            // with an empty value.
+            // The key document names the slot at which readers of the log begin. They ignore the earlier slots, and all slots if the
+            // document names none. So those slots can be repaired with an empty value.
             var first = AccessKeys.Parse(text).MovedTo ?? ulong.MaxValue;
             var counted = slots.FindAll(slot => slot.Number >= first);
             var lost = counted.Exists(slot => slot.Value is null) ? Recover(counted, [.. readSaved()?.History(0) ?? []]) : [];
@@ -87,9 +89,9 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
             next++;
         }
 
-        // One lost slot remains, and the backup has none of the changes after it. A backup contains only whole slots, so its remaining
-        // changes must be those of the lost slot. That does not hold for changes without an author, which come from the key document and
-        // not from this log.
+        // One lost slot remains, and the backup has no change from any later slot. A backup contains only whole slots, so its remaining
+        // changes must be those of the lost slot. The exception is changes without an author: those were made before the keys moved into
+        // this log.
         if (lost.Count == 1 && next > 0 && next < saved.Count && (saved[next].ImportedBy ?? saved[next].By) is not null
             && !saved.Skip(next).Select(one => one.Erased()).Intersect(sound.Select(one => one.Record.Erased())).Any())
         {
@@ -131,7 +133,7 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
                 records = await ReadAsync(slot);
             }
 
-            // In a decided slot, the vote on the highest ballot of a majority is for the chosen value.
+            // If a slot is decided, then among the votes of any majority, the one with the highest ballot has the chosen value.
             var isKnown = !records.Any(record => record.IsDamaged)
                 || records.Count(record => !record.IsDamaged) >= Quorum.Majority(acceptors.Count);
             var vote = isKnown ? records.Select(record => record.State?.Vote).MaxBy(one => one?.Ballot) : null;

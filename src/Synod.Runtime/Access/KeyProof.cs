@@ -12,7 +12,8 @@ namespace Synod.Runtime;
 public static class KeyProof
 {
     /// <summary>
-    /// The URL path under which a process serves a ledger's key changes and newest checkpoints to a caller that presents a proof.
+    /// The URL path under which a process serves a ledger's key changes and newest checkpoints to a caller that presents a token which
+    /// proves that it has a signing key of the store.
     /// </summary>
     public const string Path = "/health/checkpoints/";
 
@@ -21,7 +22,7 @@ public static class KeyProof
 
     private const long ValidSeconds = 3_600;
 
-    /// <summary>Makes a proof.</summary>
+    /// <summary>Makes a proof: a signed token that lets its holder read one ledger's checkpoints for an hour.</summary>
     /// <exception cref="StoreException">The key cannot sign now.</exception>
     public static async Task<string> SignAsync(
         ICheckpointSigner signer, LedgerName ledger, DateTimeOffset now, CancellationToken cancellationToken)

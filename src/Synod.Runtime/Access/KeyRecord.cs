@@ -38,12 +38,15 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
     /// <summary>For a creation, <see cref="AccessKey.ExpiresAt"/>.</summary>
     public Timestamp? ExpiresAt { get; init; }
 
-    /// <summary>When the change was made; null for a revocation from before the keys moved to the key log.</summary>
+    /// <summary>
+    /// When the change was made; null for a revocation that was made while the keys were still stored in one JSON document, which has no
+    /// such times.
+    /// </summary>
     public Timestamp? At { get; init; }
 
     /// <summary>
-    /// Who made the change. It is <see cref="AuthorId.None"/> if the change was made directly in the store, and null if it was made before
-    /// the keys moved to the key log.
+    /// Who made the change. It is <see cref="AuthorId.None"/> if the change was made directly in the store, and null if it was made while
+    /// the keys were still stored in one JSON document.
     /// </summary>
     public AuthorId? By { get; init; }
 
@@ -84,8 +87,8 @@ public sealed record KeyRecord(KeyStep Step, AuthorId Author, string? Name)
 /// <summary>The text of one slot of the key log, or of the keys in a backup (docs/reference/formats.md, "Key log").</summary>
 /// <param name="Records">The changes, which take effect together.</param>
 /// <param name="IsImport">
-/// True if the records are a copy of the key document, made when the keys moved to the key log. Readers use such a copy only if the
-/// document's marker names its slot.
+/// True if the records are a copy of the key document (the JSON text that had all keys), made when the keys moved to the key log. Readers
+/// use such a copy only if the document now points to the copy's slot.
 /// </param>
 internal sealed record KeyBatch(IReadOnlyList<KeyRecord> Records, bool IsImport = false)
 {

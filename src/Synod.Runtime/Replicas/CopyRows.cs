@@ -6,8 +6,8 @@ namespace Synod.Runtime;
 /// <summary>
 /// The bookkeeping rows of a read replica that closes idle ledgers (docs/reference/formats.md, "Read replicas"). They let it know a closed
 /// ledger's newest block without opening the ledger. There is a head (the newest block's height, hash and time) for each ledger, a change
-/// row for each stored head, and one progress record, the <see cref="FollowerNote"/>. All are derived data. Any method may throw a
-/// <see cref="StoreException"/>.
+/// row that records when each head was stored, and one progress record, the <see cref="FollowerNote"/>. All are derived data. Any method
+/// may throw a <see cref="StoreException"/>.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
 internal sealed class CopyRows(FollowerPorts ports)
@@ -21,20 +21,25 @@ internal sealed class CopyRows(FollowerPorts ports)
     private volatile FollowerNote? _note;
     private volatile SleepingHead? _newest;
 
-    /// <summary>A reader of the stored heads, from which this read replica answers its own clients' requests for ledgers' heads.</summary>
+    /// <summary>
+    /// A reader of the stored heads (each ledger's newest block), from which this read replica answers its own clients' requests for
+    /// ledgers' heads.
+    /// </summary>
     public StoreAlarms Stored { get; } = new(StoreAcceptors.Fixed([ports.Votes]), StoreAlarms.ListTimeout, ports.Time);
 
     /// <summary>The replica's saved progress record; null if it has none, because it has never begun to close idle ledgers.</summary>
     public FollowerNote? Note => _note;
 
-    /// <summary>Among the stored heads of all ledgers, the head whose block has the latest time; null if no head is stored.</summary>
+    /// <summary>
+    /// Among the stored heads (newest blocks) of all ledgers, the head whose block has the latest time; null if no head is stored.
+    /// </summary>
     public SleepingHead? Newest => _newest;
 
     private Timestamp Now => Timestamp.From(ports.Time.GetUtcNow());
 
     /// <summary>
-    /// Loads the progress record and <see cref="Newest"/>. The record names the ledger with the newest head. If the record or that head is
-    /// missing, this scans all stored heads to find the newest.
+    /// Loads the progress record and <see cref="Newest"/>. The record names the ledger with the newest head (the latest block of all
+    /// ledgers). If the record or that head is missing, this scans all stored heads to find the newest.
     /// </summary>
     public async Task LoadAsync()
     {
@@ -61,8 +66,8 @@ internal sealed class CopyRows(FollowerPorts ports)
     public string[] TakeDamage() => [.. _damage.Take(), .. _rows.TakeDamage()];
 
     /// <summary>
-    /// Stores a ledger's head with a change row, unless the stored head is already as high. The ledger's blocks up to that head must be
-    /// durable.
+    /// Stores a ledger's head (its newest block), and a change row that tells readers when the ledger changed, unless the stored head is
+    /// already as high. The ledger's blocks up to that head must be durable.
     /// </summary>
     public async Task StoreAsync(SleepingHead head)
     {
@@ -71,21 +76,21 @@ internal sealed class CopyRows(FollowerPorts ports)
             return;
         }
 
-        // Update the progress record before storing the head. After a crash, this method repeats its work only if the head is missing, so
-        // the other order could leave the record outdated.
+        // Update the progress record before storing the ledger's head (newest block). After a crash, this method repeats its work only if
+        // the head is missing, so the other order could leave the record outdated.
         UpdateNewest(head);
         if (_note?.Newest != _newest!.Ledger.Value)
         {
             await ChangeNoteAsync(note => note);
         }
 
-        // Readers query the change rows by block times, which come from the source's clock. So the row's time must not be earlier than its
-        // block's time, even if this replica's clock is behind.
+        // Readers query the change rows (the records of which ledgers got blocks) by block times, which come from the source's clock. So
+        // the row's time must not be earlier than its block's time, even if this replica's clock is behind.
         await _rows.AddChangeAsync(new ChangeRow(head.Time > Now ? head.Time : Now, head), CancellationToken.None);
         await _rows.RaiseHeadAsync(head, CancellationToken.None);
     }
 
-    /// <summary>Deletes the head of a deleted ledger.</summary>
+    /// <summary>Deletes the stored head (the record of the newest block) of a deleted ledger.</summary>
     public async Task DropAsync(LedgerName ledger)
     {
         if (await FindHeadAsync(ledger) is not null)
@@ -95,14 +100,18 @@ internal sealed class CopyRows(FollowerPorts ports)
     }
 
     /// <summary>
-    /// Returns the ledger heads that were stored since a time; null if the change rows do not reach back so far, or a row is damaged.
+    /// Returns the heads (newest blocks) that ledgers have stored since a time; null if the records of changes do not reach back so far, or
+    /// one is damaged.
     /// </summary>
     public async Task<SleepingHead[]?> ReadChangedAsync(Timestamp since, CancellationToken cancellationToken) =>
         _note is not null && ports.Time.GetUtcNow() - since.ToDateTimeOffset() <= ChangedLedgers.MaxAge
             ? await ChangedLedgers.ReadHeadsAsync(NewReader(), since, cancellationToken)
             : null;
 
-    /// <summary>Deletes one batch of the change rows that are so old that no reader can ask for them any more.</summary>
+    /// <summary>
+    /// Deletes one batch of the change rows (the records of which ledgers got blocks) that are so old that no reader can ask for them any
+    /// more.
+    /// </summary>
     /// <returns>True if more may be left.</returns>
     public async Task<bool> TrimAsync()
     {
@@ -160,12 +169,12 @@ internal sealed record FollowerNote(int Ledgers, IReadOnlyDictionary<string, Sou
 {
     public const string Name = "follower";
 
-    /// <summary>The ledger whose stored head has the newest block; null for none.</summary>
+    /// <summary>The ledger with the latest block, among those whose newest block is recorded; null for none.</summary>
     public string? Newest { get; init; }
 
     /// <summary>
-    /// A position in the chain of the directory (the list of ledgers). Every deleted ledger whose tombstone is at or before this position
-    /// has been purged from this replica.
+    /// A position in the chain of the directory (the list of ledgers). This replica has destroyed its data of every ledger whose deletion
+    /// is recorded at or before this position.
     /// </summary>
     public ulong Purged { get; init; }
 }
@@ -174,8 +183,9 @@ internal sealed record FollowerNote(int Ledgers, IReadOnlyDictionary<string, Sou
 /// How far a read replica has processed one source's list of changed ledgers. The times are microseconds of that source's clock.
 /// </summary>
 /// <param name="Time">The replica has all blocks that the source had at this time.</param>
-/// <param name="ComparedAt">When the last weekly comparison of all heads began.</param>
+/// <param name="ComparedAt">When the last weekly comparison of all ledgers' newest blocks with the source's began.</param>
 /// <param name="Origin">
-/// The origin (log name) of the ledger directory at that time. It identifies the timeline, so the replica can detect a new timeline.
+/// The origin (log name) of the ledger directory at that time. It changes when the source recovers with data loss, which the replica can
+/// thus detect.
 /// </param>
 internal sealed record SourcePosition(long Time, long ComparedAt, string Origin);

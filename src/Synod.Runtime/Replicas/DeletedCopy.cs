@@ -3,8 +3,8 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Inspects and purges the blocks that a read replica still stores for a deleted ledger, whose tombstone it has verified. It reads a few
-/// slots of each shard directly, and never loads the ledger's chains.
+/// Inspects and destroys the blocks that a read replica still stores for a deleted ledger. The replica has already verified the record of
+/// the deletion. This class reads a few slots of each shard directly, and never loads the ledger's chains.
 /// </summary>
 internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 {
@@ -12,16 +12,17 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
 
     private string Source => $"The ledger {deletion.Name}";
 
-    // The slot after the last block of shard 0. A purge writes a stub there as its final step, so that later starts know that the purge is
-    // complete and do not repeat it.
+    // The slot after the last block of shard 0. A purge (the destruction of the ledger's blocks) writes a placeholder record there as its
+    // final step. Later starts then know that the purge is complete, and do not repeat it.
     private (ShardKey Shard, ulong Height) Mark => (new(deletion.Name, 0), deletion.Ends[0].Header.Height + 1);
 
-    /// <summary>Returns true if the replica stores no blocks of the ledger: it never replicated any, or the purge is complete.</summary>
+    /// <summary>Returns true if the replica stores no blocks of the ledger: it never replicated any, or has destroyed them all.</summary>
     public async Task<bool> IsGoneAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, Mark.Height))
         || (await Task.WhenAll(Ends.Select(end => ReadAsync(end.Shard, 1)))).All(state => state is null);
 
     /// <summary>
-    /// Returns true if a purge has already overwritten block 1 of shard 0. The ledger's remaining blocks are useless then.
+    /// Returns true if a purge (the destruction of a deleted ledger's blocks) has already overwritten block 1 of shard 0. The ledger's
+    /// remaining blocks are useless then.
     /// </summary>
     public async Task<bool> IsBrokenAsync() => SlotStub.Is(await ReadAsync(Mark.Shard, 1));
 
@@ -29,8 +30,8 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
     public bool IsNamedIn(Discrepancy evidence) => evidence.Source == Source;
 
     /// <summary>
-    /// Compares the replicated blocks with each shard's last block header in the tombstone. Returns evidence if they belong to different
-    /// histories, and null if no contradiction is found.
+    /// Compares the replicated blocks with each shard's last block header in the tombstone (the record of the ledger's deletion). Returns
+    /// evidence if they belong to different histories, and null if no contradiction is found.
     /// </summary>
     public async Task<Discrepancy?> FindContradictionAsync()
     {
@@ -80,8 +81,8 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
         }
     }
 
-    // Finds the stored slots after each shard's last block according to the tombstone. There are blocks in such slots only if the replica
-    // has followed a forked history.
+    // Finds the slots that this replica stores beyond each shard's last block, as the record of the ledger's deletion gives it. Such slots
+    // have blocks only if the replica has followed a forked history.
     private async Task<List<(ShardKey Shard, ulong Height)>> FindSlotsAfterEndAsync()
     {
         var found = new List<(ShardKey, ulong)>();
@@ -99,8 +100,8 @@ internal sealed class DeletedCopy(LedgerDeletion deletion, FollowerPorts ports)
     private async Task StubAsync(ShardKey shard, ulong height, CancellationToken stop) =>
         await new StoredAcceptor(shard, ports.Votes).AskAsync(SlotStub.For(new Slot(height)), stop);
 
-    // Reading a slot also flushes the buffered blocks, so the tombstone's block is durable before anything is purged. A damaged record is
-    // returned as an empty slot state: it counts as existing, but cannot prove a contradiction.
+    // Reading a slot also flushes the buffered blocks, so the block that records the deletion is durable before any data is destroyed. A
+    // damaged record is returned as an empty slot state: it counts as existing, but cannot prove a contradiction.
     private async Task<SlotState?> ReadAsync(ShardKey shard, ulong height)
     {
         try

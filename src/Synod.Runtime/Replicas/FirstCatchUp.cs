@@ -7,7 +7,7 @@ namespace Synod.Runtime;
 /// sends it no reads while its balances are old (docs/operate/followers.md, "Readiness"). This class only observes the replication, and
 /// copies nothing itself. It reads the source's heights one page at a time, so its memory does not grow with the number of ledgers.
 /// </summary>
-/// <param name="directory">The copy of the list of ledgers.</param>
+/// <param name="directory">The read replica's own copy of the list of ledgers.</param>
 internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
 {
     /// <summary>
@@ -201,8 +201,9 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
             return true;
         }
 
-        // Running out of memory may be temporary, so it is timed like a refusal by the source. The failure timer is reset only by progress
-        // or by an open ledger without a failure: a ledger that was merely closed between two attempts has not recovered.
+        // Running out of memory may be temporary. So, like a refusal by the source, it makes readiness skip the ledger only after it has
+        // lasted for a while. That time starts again only on progress, or when the ledger is open and has no failure. A ledger that was
+        // merely closed between two attempts has not recovered.
         var failsNow = goal.Height is null || copy is { IsOutOfMemory: true };
         var refusedAt = failsNow ? Time.GetTimestamp() : copy?.RefusedAt;
         if (own > goal.OwnHeight || (copy is not null && refusedAt is null))
@@ -216,8 +217,8 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
             return false;
         }
 
-        // Measure up to the latest failure, and not up to now. After an outage of the source, a ledger still shows its old failure while it
-        // waits to be retried, and that wait must not count.
+        // Measure how long the ledger has been failing up to the latest failure, and not up to now. After an outage of the source, a ledger
+        // still shows its old failure while it waits to be retried, and that wait must not count.
         goal.FailingSince ??= Time.GetTimestamp();
         if (Time.GetElapsedTime(goal.FailingSince.Value, refusedAt.Value) < MaxFailure)
         {
@@ -245,12 +246,12 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
     {
         public ShardKey Shard => shard;
 
-        /// <summary>The source's height; null while the source has not given one.</summary>
+        /// <summary>The shard's height at the source, which the replica must reach; null while the source has not given one.</summary>
         public ulong? Height { get; set; }
 
         public ulong OwnHeight { get; set; }
 
-        /// <summary>The timestamp of its first failure since its last progress.</summary>
+        /// <summary>The timestamp of the shard's first failure since it last made progress.</summary>
         public long? FailingSince { get; set; }
     }
 }

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <content>
-/// How a read replica handles deleted ledgers. It stops replicating a ledger, and purges it, only because of a tombstone in its verified
-/// copy of the directory. A source's unsigned response that a ledger is deleted is never enough.
+/// How a read replica handles deleted ledgers. It stops replicating a ledger, and destroys its data, only once its own verified copy of the
+/// list of ledgers records the deletion. A source's unsigned response that a ledger is deleted is never enough.
 /// </content>
 public sealed partial class Follower
 {
@@ -94,8 +94,8 @@ public sealed partial class Follower
     }
 
     /// <summary>
-    /// Watches the replicated directory until it is stopped. For each new tombstone, it stops replicating the deleted ledger, and purges or
-    /// keeps its data.
+    /// Watches the replicated list of ledgers until it is stopped. For each newly deleted ledger, it stops the replication, and destroys or
+    /// keeps the ledger's data.
     /// </summary>
     private async Task EndDeletedAsync(CancellationToken stop)
     {
@@ -137,8 +137,8 @@ public sealed partial class Follower
     }
 
     /// <summary>
-    /// Waits until the tombstones up to a position of the directory have been handled. It then saves that position, so that later starts
-    /// need not check the purged ledgers again.
+    /// Waits until the deletions up to a position in the chain of the list of ledgers have been handled. It then saves that position, so
+    /// that later starts need not check the purged ledgers again.
     /// </summary>
     private async Task NotePurgedAsync(Task[] work, ulong position, CancellationToken stop)
     {
@@ -151,7 +151,8 @@ public sealed partial class Follower
             return;
         }
 
-        // Keep the saved position before the tombstone of every ledger that is kept, because each start must load those ledgers.
+        // Save a position before the deletion record of every ledger whose data this replica keeps, because each start must load those
+        // ledgers.
         var purged = List.Read(state => _kept.Keys.Select(name => state.DeletionOf(name).Position - 1).Append(position).Min());
         try
         {
@@ -163,7 +164,7 @@ public sealed partial class Follower
         }
     }
 
-    /// <summary>Ends the copying of a deleted ledger, and then keeps or purges its copy. It never throws.</summary>
+    /// <summary>Stops replicating a deleted ledger, and then keeps or destroys this replica's data of it. It never throws.</summary>
     private async Task EndDeletedAsync(LedgerInfo info, CancellationToken stop)
     {
         await _open.RemoveAsync(info.Name, ledger => _kept[info.Name] = ledger);
@@ -201,7 +202,7 @@ public sealed partial class Follower
     /// <summary>
     /// Purges a deleted ledger from this replica, unless the replica keeps deleted ledgers or the ledger's blocks are evidence of a fork.
     /// </summary>
-    /// <returns>A warning if the copy is kept, and lacks entries or cannot be read.</returns>
+    /// <returns>A warning if the ledger's data is kept, but lacks entries or cannot be read.</returns>
     private async Task<string?> SettleAsync(LedgerInfo info, CancellationToken stop)
     {
         // Load the ledger first, since it may have been closed for being idle.
@@ -235,7 +236,7 @@ public sealed partial class Follower
         else if (ledger is not null && KeepsDeleted)
         {
             // Do not warn if only a shard's very last entry is missing. The source serves that entry only for a moment, and it says no more
-            // than the tombstone.
+            // than the record of the deletion in the list of ledgers.
             var lacking = ledger.Shards.Zip(info.Deletion!.Ends, (shard, end) => (end.Header.TreeSize, Own: shard.Read(s => s.TreeSize)));
             return lacking.Any(one => one.Own + 1 < one.TreeSize)
                 ? $"The copy of the deleted ledger '{info.Name}' is kept, and lacks its last entries. Erasures may be among them: "

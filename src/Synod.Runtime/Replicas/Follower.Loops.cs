@@ -125,7 +125,8 @@ public sealed partial class Follower
     {
         _closesCopies = true;
 
-        // Closed ledgers are not in memory, so the weekly scrub must now find the ledgers through their stored heads.
+        // Closed ledgers are not in memory, so the weekly check for damaged blocks must now find the ledgers through the stored rows that
+        // record their newest blocks.
         _check?.LedgersSleep = true;
     }
 }

@@ -39,7 +39,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <param name="trusted">The verifier keys whose checkpoints the replica accepts.</param>
     /// <param name="options">The timeouts.</param>
     /// <param name="log">The log for failures of sources, and for evidence against them.</param>
-    /// <param name="check">The ports for the weekly scrub of the stored blocks; null for no scrub.</param>
+    /// <param name="check">The dependencies of the weekly check of the stored blocks for damage; null for no check.</param>
     public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
     {
         _background = new BackgroundTasks(log);
@@ -64,7 +64,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
         _sleeping = new SleepingCopies(host, sources, log);
         _firstCatchUp = new FirstCatchUp(_directory, host, sources, log);
 
-        // The scrub must read through the write buffer. Otherwise it would report blocks that are still buffered as lost.
+        // The weekly check for damaged blocks must read through the write buffer. Otherwise it would report blocks that are still buffered
+        // as lost.
         _check = check is null ? null : new VoteRepair(
             check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] },
             () => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)), log);
@@ -129,7 +130,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <summary>Replicates the sleeping ledgers, which have no replication loop of their own.</summary>
     internal SleepingCopies Sleeping => _sleeping;
 
-    /// <summary>The copy of the list of ledgers.</summary>
+    /// <summary>This replica's copy of the list of ledgers.</summary>
     internal Shard List => _directory.Shards[0];
 
     internal IReadOnlyList<Discrepancy> Evidence => _ports.Notes.Evidence;
@@ -159,8 +160,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
     private IEnumerable<ReplicaLedger> Ledgers => _open.All.Prepend(_directory);
 
-    // The shards that the status and the scrub see. A closed ledger that is just being reopened is left out, since its stored head stands
-    // for it, and it has no fault to report.
+    // The shards that the status and the weekly check for damage see. A closed ledger that is just being reopened is left out: it has no
+    // fault to report, and the stored row with its newest block still represents it.
     private IEnumerable<Shard> Shards =>
         Ledgers.Where(ledger => ledger.IsLoaded || ledger.IsOutOfMemory || !_closesCopies).SelectMany(ledger => ledger.Shards);
 
@@ -175,8 +176,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// </summary>
     public override ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken)
     {
-        // A directory that has no block yet also reports Starting. Prefer the catch-up's message then, because it says what the replica
-        // waits for.
+        // The list of ledgers also reports Starting while it has no block yet. Prefer the message of the first catch-up then, because that
+        // says what the replica waits for.
         var unavailable = Unavailable;
         return new(unavailable is null or { Reason: UnavailableReason.Starting } ? _firstCatchUp.Unavailable ?? unavailable : unavailable);
     }
@@ -240,7 +241,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     }
 
     /// <summary>Loads the replica's data from its own disk, without contacting a source. Call it before <see cref="RunAsync"/>.</summary>
-    /// <exception cref="UnavailableException">The copy cannot be read.</exception>
+    /// <exception cref="UnavailableException">The replica's stored blocks cannot be read.</exception>
     public async Task LoadAsync() => await ServiceAnswer.OfAsync(async () =>
     {
         _firstCatchUp.Load();
@@ -276,7 +277,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <summary>
     /// Like <see cref="Heads"/>, but includes the closed ledgers, which it opens one at a time. <see cref="RunAsync"/> must not be running.
     /// </summary>
-    /// <exception cref="UnavailableException">A copy cannot be read.</exception>
+    /// <exception cref="UnavailableException">A ledger's stored blocks cannot be read.</exception>
     public async Task<IReadOnlyList<CopiedHead>> ListCopiedAsync() => await ServiceAnswer.OfAsync<IReadOnlyList<CopiedHead>>(async () =>
     {
         var heads = HeadsOf(_directory).ToList();
@@ -322,7 +323,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// Opens and loads a ledger, and keeps it open until the result is disposed of. Returns null if the directory does not list the ledger,
     /// or it is deleted.
     /// </summary>
-    /// <exception cref="UnavailableException">The copy cannot be read.</exception>
+    /// <exception cref="UnavailableException">The ledger's stored blocks cannot be read.</exception>
     internal async Task<CopyUse?> UseAsync(LedgerName ledger)
     {
         if (List.FindListed(ledger) is not { } info || await _open.UseAsync(info) is not { } use)
@@ -392,8 +393,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
 public sealed record CopiedHead(ShardKey Shard, ulong Height, Timestamp Timestamp, SignerHistory Signers)
 {
     /// <summary>
-    /// The newest block as a sleeping ledger's head, which also has the time of the ledger's next timed work, such as an expiry. Null if
-    /// the shard has no block, or its ledger never sleeps.
+    /// The record that the ledger would store on falling asleep. Besides the newest block, it has the time of the ledger's next timed work,
+    /// such as an expiry. Null if the shard has no block, or its ledger never sleeps.
     /// </summary>
     public SleepingHead? Sleeping { get; init; }
 }

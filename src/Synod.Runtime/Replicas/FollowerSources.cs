@@ -26,7 +26,7 @@ internal sealed partial class FollowerSources(FollowerPorts ports, BackgroundTas
 
     public SourceWatch WatchOf(IBlockSource source) => _watches[source];
 
-    /// <summary>Polls the heads of each source until it is dropped, or the read replica stops.</summary>
+    /// <summary>Polls each source for its shards' newest blocks, until that source is dropped, or the read replica stops.</summary>
     /// <param name="answered">
     /// Called with each list of heads that a source returns, or with null if that source cannot list its heads.
     /// </param>

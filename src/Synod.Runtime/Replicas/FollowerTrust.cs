@@ -7,10 +7,10 @@ namespace Synod.Runtime;
 /// trusted for all, including those of ledgers that are created later.
 /// </summary>
 /// <param name="file">The file of trusted keys.</param>
-/// <param name="directory">Returns the copy of the list of ledgers.</param>
+/// <param name="directory">Returns the read replica's own copy of the list of ledgers.</param>
 internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard> directory)
 {
-    /// <summary>The copy of the list of ledgers.</summary>
+    /// <summary>The read replica's own copy of the list of ledgers.</summary>
     public Shard Directory => directory();
 
     /// <summary>
@@ -25,9 +25,9 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard>
     {
         if (members is not null)
         {
-            // If the first member list is right, the newest one is trusted too, because replaying the chain has verified each change of
-            // members. The consortium's lists in the trust file are added, since a later list can vouch for old blocks that have no
-            // checkpoint.
+            // For a consortium ledger, trust the newest member list if the first list is the one that the directory records. Replaying the
+            // chain has verified each change of members since. Also trust the consortium's member lists in the trust file, since a later
+            // list can vouch for old blocks that have no checkpoint.
             return signers is [{ Members: { } first }, ..] && first.Hash == members
                 ? [signers.Newest!.Key, .. file.Where(key => key.Members?.Origin == first.Origin).Select(key => key.PublicKey)]
                 : [];
@@ -63,9 +63,10 @@ internal sealed class FollowerTrust(IReadOnlyList<VerifierKey> file, Func<Shard>
         }
     }
 
-    // Finds the trust file's record that a key was replaced for a shard, which limits the tree sizes that the key may sign. If a different
-    // key replaced it, the limit applies under every origin, so that it cannot be evaded by renaming the log. If the key is its own
-    // successor, it continues in a new timeline, and the limit applies only under the old origin.
+    // Finds the trust file's record that a key was replaced for a shard. Such a record limits the tree sizes that the key may sign. If a
+    // different key replaced it, the limit applies under every origin (log name), so that renaming the log cannot evade it. If the key
+    // "replaced" itself, it goes on signing under a new origin after a recovery with data loss, and the limit applies only under the old
+    // origin.
     private VerifierKey? FindReplaced(ShardKey shard, string origin, ReadOnlyMemory<byte> key)
     {
         var replaced = file.Where(known => known.Replacement is not null && known.PublicKey.Span.SequenceEqual(key.Span)

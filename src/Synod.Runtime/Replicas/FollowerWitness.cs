@@ -136,7 +136,8 @@ public sealed partial class FollowerWitness
         {
             await chain.RequireSoundAsync();
 
-            // Checked again: another request, or a new timeline, may have come during the wait for the block.
+            // Checked again: another request, or a new timeline (the history after a recovery with data loss), may have come during the
+            // wait for the block.
             if (await FindRefusalAsync(chain, request, offered) is { } refusal)
             {
                 return refusal;
@@ -167,8 +168,8 @@ public sealed partial class FollowerWitness
             : new(HttpStatusCode.UnprocessableEntity, "This tree does not continue the one that this witness has cosigned.\n");
     }
 
-    // Returns the shard's last cosigned checkpoint, or null. A checkpoint from an earlier timeline is ignored, because a new timeline is a
-    // new log.
+    // Returns the shard's last cosigned checkpoint, or null. A checkpoint from before a recovery with data loss is ignored, because such a
+    // recovery starts a new log.
     private async Task<SignedNote?> LastAsync(ReplicaChain chain) =>
         await _notes.ReadCosignedAsync(chain.Shard.Key) is { } note && Checkpoint.ParseAny(note.Text).Origin == OriginOf(chain)
             ? note

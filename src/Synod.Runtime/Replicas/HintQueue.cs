@@ -13,13 +13,15 @@ namespace Synod.Runtime;
 internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvider time, CancellationToken stop)
 {
     /// <summary>
-    /// Back-pressure: a scan of all ledgers adds more hints only while fewer than this many hints wait for their first check.
+    /// Back-pressure: a scan of all ledgers adds more hints (requests to check a ledger for new blocks) only while fewer than this many
+    /// hints wait for their first check.
     /// </summary>
     public const int Batch = 1_000;
 
     /// <summary>
-    /// Back-pressure: a scan of all ledgers adds more hints only while fewer than this many hints wait in total, including failed ones. A
-    /// full disk makes every check fail, and each failed check may keep a ledger open in memory.
+    /// Back-pressure: a scan of all ledgers adds more hints (requests to check a ledger for new blocks) only while fewer than this many
+    /// hints wait in total, including failed ones. A full disk makes every check fail, and each failed check may keep a ledger open in
+    /// memory.
     /// </summary>
     public const int MaxWaiting = 10 * Batch;
 
@@ -40,8 +42,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     private long? _catchingUpSince;
 
     /// <summary>
-    /// The sequence number of the newest hint. Pass it to <see cref="HasChecked"/> later, to learn whether all hints added until now have
-    /// been checked.
+    /// The sequence number of the newest hint (a request to check a ledger for new blocks). Pass it to <see cref="HasChecked"/> later, to
+    /// learn whether all hints added until now have been checked.
     /// </summary>
     public long Mark => Locked(() => _added);
 
@@ -51,8 +53,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     public LedgerName[] Unchecked => Locked(() => _waiting.Keys.Union(_running.Keys).ToArray());
 
     /// <summary>
-    /// How long the oldest unchecked hint has waited, or how long the caller has been catching up (see <see cref="SetCatchingUp"/>),
-    /// whichever is longer; zero if neither applies.
+    /// How long the oldest unchecked hint (a request to check a ledger for new blocks) has waited, or how long the caller has been catching
+    /// up (see <see cref="SetCatchingUp"/>), whichever is longer; zero if neither applies.
     /// </summary>
     public TimeSpan Age => Locked(() =>
     {
@@ -61,8 +63,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     });
 
     /// <summary>
-    /// Records whether the caller has overdue hints that it cannot add until the queue has room. The time spent in that state counts
-    /// towards <see cref="Age"/>.
+    /// Records whether the caller has overdue hints (requests to check a ledger for new blocks) that it cannot add until the queue has
+    /// room. The time spent in that state counts towards <see cref="Age"/>.
     /// </summary>
     public void SetCatchingUp(bool isCatchingUp)
     {
@@ -72,7 +74,10 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         }
     }
 
-    /// <summary>True if all hints up to a <see cref="Mark"/> were checked with success.</summary>
+    /// <summary>
+    /// True if all hints (requests to check a ledger for new blocks) up to a sequence number from <see cref="Mark"/> were checked with
+    /// success.
+    /// </summary>
     public bool HasChecked(long mark) => Locked(() => _waiting.Values.Concat(_running.Values).All(entry => entry.Number > mark));
 
     public void Add(IEnumerable<HeadHint> hints)
@@ -99,8 +104,8 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
     {
         lock (_lock)
         {
-            // Read the clock once for both the loop and the removal. Otherwise a hint that became due between the two would be removed from
-            // _failed without being requeued.
+            // Read the clock once for both the loop and the removal. Otherwise a retry that became due between the two would be removed
+            // from _failed without being requeued.
             var now = time.GetTimestamp();
             foreach (var (ledger, _) in _failed.Where(failed => IsDue(failed, now)))
             {
@@ -148,7 +153,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
         _work.End();
     }
 
-    // Returns the next hint to check. If there is none, it returns null and counts the calling worker as ended.
+    // Returns the next ledger to check for new blocks. If there is none, it returns null and counts the calling worker as ended.
     private Entry? Take()
     {
         lock (_lock)
@@ -215,17 +220,20 @@ internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedH
     public bool IsFresh { get; init; }
 
     /// <summary>
-    /// True if a listed height below the replica's own height is suspicious: the source may have lost blocks. If false, a lower height is
-    /// taken to mean only that the list is out of date.
+    /// True if it is suspicious when the source lists a lower height for the ledger than the replica has: the source may have lost blocks.
+    /// If false, a lower height is taken to mean only that the source's list is out of date.
     /// </summary>
     public bool DoubtsLower { get; init; }
 
     /// <summary>
-    /// True if a listed head without a block hash is not accepted by its height alone, so that the source must prove its chain.
+    /// True if a matching height is not enough when the source lists the ledger's newest block without its hash. The source must then prove
+    /// its chain.
     /// </summary>
     public bool DoubtsUnhashed { get; init; }
 
-    /// <summary>True if <see cref="Head"/> comes from an earlier hint, and the source's later list of heads lacked the ledger.</summary>
+    /// <summary>
+    /// True if the source's latest list of newest blocks lacked the ledger, so that <see cref="Head"/> comes from an earlier list.
+    /// </summary>
     private bool IsUnlisted { get; init; }
 
     /// <summary>
@@ -234,7 +242,10 @@ internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedH
     /// </summary>
     public bool Doubts(ulong height) => IsUnlisted || (DoubtsLower && Head?.Height < height) || (DoubtsUnhashed && Head?.Hash is null);
 
-    /// <summary>Merges this hint with an earlier hint for the same ledger. The result has the higher head, and the flags of both.</summary>
+    /// <summary>
+    /// Merges this hint (a request to check a ledger for new blocks) with an earlier hint for the same ledger. The result has the higher
+    /// head, and the flags of both.
+    /// </summary>
     public HeadHint After(HeadHint earlier) => this with
     {
         Head = Head is null || earlier.Head?.Height > Head.Height ? earlier.Head : Head,
@@ -248,7 +259,9 @@ internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedH
 /// <summary>A shard's newest block as a source lists it.</summary>
 internal sealed record ListedHead(ulong Height, Hash256? Hash)
 {
-    /// <summary>Returns the head of a ledger's first shard from a source's list of heads; null if the list lacks that shard.</summary>
+    /// <summary>
+    /// Returns the head (newest block) of a ledger's first shard from a source's list of heads; null if the list lacks that shard.
+    /// </summary>
     public static ListedHead? In(ShardHeights heads, LedgerName ledger)
     {
         var shard = new ShardKey(ledger, 0);

@@ -129,8 +129,8 @@ internal sealed class OpenCopies(Func<LedgerInfo, ReplicaLedger?> make, CopyRows
     public Task StoreHeadsAsync() => ForEachAsync(Entries.Where(entry => entry.IsUnstored), StoreHeadAsync);
 
     /// <summary>
-    /// Stores an open ledger's head after background work on the ledger. It also closes the ledger, unless a read or a new block has called
-    /// <see cref="Touch"/> for it.
+    /// Stores an open ledger's head (newest block) after background work on the ledger. It also closes the ledger, unless a read or a new
+    /// block has called <see cref="Touch"/> for it.
     /// </summary>
     /// <exception cref="StoreException">The head could not be stored, and the ledger stays open.</exception>
     public async Task ReleaseAsync(LedgerName name)
@@ -252,12 +252,15 @@ internal sealed class OpenCopies(Func<LedgerInfo, ReplicaLedger?> make, CopyRows
 
         public ulong StoredHeight { get; set; }
 
-        /// <summary>True if the store was found to have a head for this ledger from an earlier time that the ledger was open.</summary>
+        /// <summary>
+        /// True if the store already has a head (a record of the newest block) for this ledger, from an earlier time that the ledger was
+        /// open.
+        /// </summary>
         public bool HasHead { get; set; }
 
         /// <summary>
-        /// True if the ledger's head may be stored. That is false until the ledger has caught up with its source for the first time,
-        /// because the replica takes a stored head to mean that a new ledger has been fetched completely.
+        /// True if the ledger's head (its newest block) may be stored. That is false until the ledger has caught up with its source for the
+        /// first time, because the replica takes a stored head to mean that a new ledger has been fetched completely.
         /// </summary>
         public bool MayStore => HasHead || ledger.WasWhole;
 
@@ -267,8 +270,9 @@ internal sealed class OpenCopies(Func<LedgerInfo, ReplicaLedger?> make, CopyRows
         public TaskCompletionSource? Closed { get; set; }
 
         /// <summary>
-        /// True if the ledger can be closed and has blocks beyond its stored head. It is false while the ledger is out of memory: a head
-        /// includes the time of the ledger's next timed work, which only the full state can provide.
+        /// True if the ledger's head (newest block) needs storing: the ledger is one that can be closed, and has blocks beyond its stored
+        /// head. It is false while the ledger is out of memory, because a head includes the time of the next timed work, which only the
+        /// full state can provide.
         /// </summary>
         public bool IsUnstored =>
             MayClose(ledger.Router.Info) && !ledger.IsOutOfMemory && ledger.Shards[0].Read(state => state.Height) > StoredHeight;

@@ -11,14 +11,14 @@ internal sealed class OriginHashes
 {
     private readonly Lock _lock = new();
 
-    // Both guarded by _lock. Ledgers are added in the order of their creation, so the count tells which are still missing. A new timeline
-    // changes the prefix of all origins, and the map is then rebuilt.
+    // Both guarded by _lock. Ledgers are added in the order of their creation, so the count tells which are still missing. A recovery with
+    // data loss changes the prefix of all origins (log names), and the map is then rebuilt.
     private readonly Dictionary<Hash256, LedgerName> _ledgers = [];
     private string? _prefix;
 
     public static Hash256 Of(string origin) => Hash256.Of(Encoding.UTF8.GetBytes(origin));
 
-    /// <summary>Returns the shard whose origin in the current timeline has the given hash; null if there is none.</summary>
+    /// <summary>Returns the shard whose current origin (its log name in checkpoints) has the given hash; null if there is none.</summary>
     public ShardKey? Find(Shard directory, string originHash)
     {
         if (!Hash256.TryParse(originHash, out var hash)

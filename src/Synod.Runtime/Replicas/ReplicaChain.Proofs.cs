@@ -12,7 +12,7 @@ internal sealed partial class ReplicaChain
 
     /// <summary>Checks that a source's chain and the replicated chain have not forked: one must be a prefix of the other.</summary>
     /// <remarks>It may run while blocks are copied.</remarks>
-    /// <returns>True if the source has all blocks of the copy.</returns>
+    /// <returns>True if the source has all blocks that this replica has.</returns>
     /// <exception cref="SourceException">The source cannot be used now.</exception>
     /// <exception cref="DiscrepancyException">The two chains have forked.</exception>
     public async ValueTask<bool> CompareAsync(IBlockSource source, CancellationToken stop)
@@ -214,7 +214,7 @@ internal sealed partial class ReplicaChain
     private readonly record struct VerifiedBlock(SignedBlock Block, BlockHeader Header, SignedNote? Note);
 }
 
-/// <summary>A source has lied, or has another history than the copy.</summary>
+/// <summary>A source has lied, or has another history than this read replica.</summary>
 internal sealed class DiscrepancyException(Discrepancy evidence) : Exception(evidence.Fault)
 {
     public Discrepancy Evidence => evidence;

@@ -66,8 +66,8 @@ internal sealed partial class ReplicaChain
     public ReplicaRole Copy => ReplicaRole.Of(Shard);
 
     /// <summary>
-    /// The time since a source last answered for this shard, with a page of blocks (even an empty one) or with a list of heads that showed
-    /// no new block. Before the first answer, it is the time since this object was created.
+    /// The time since a source last answered for this shard, with a page of blocks (even an empty one) or with a list of shard heights that
+    /// showed no new block. Before the first answer, it is the time since this object was created.
     /// </summary>
     public TimeSpan Silence => _ports.Time.GetElapsedTime(AnsweredAt);
 
@@ -93,8 +93,8 @@ internal sealed partial class ReplicaChain
             _isLoaded = true;
         }
 
-        // The next group of fetched blocks overwrites the saved checkpoints. So first flush any blocks that an interrupted group has left
-        // in the buffer.
+        // Flush any blocks that an interrupted write has left in the buffer. This must happen now, because the next group of fetched blocks
+        // overwrites the saved checkpoints of those blocks.
         await FlushAsync();
         await Chain.CatchUpAsync(CancellationToken.None);
         Chain.CheckIndexIsNotAhead();
@@ -114,7 +114,7 @@ internal sealed partial class ReplicaChain
         Shard.Replace();
     }
 
-    /// <summary>Makes all blocks of the copy durable.</summary>
+    /// <summary>Makes all blocks that this replica has fetched durable.</summary>
     /// <exception cref="StoreException">The disk fails.</exception>
     public ValueTask FlushAsync() => (_ports.Votes as BufferedVotes)?.FlushAsync() ?? default;
 

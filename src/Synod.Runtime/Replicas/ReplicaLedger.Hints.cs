@@ -23,8 +23,8 @@ internal sealed partial class ReplicaLedger
     private IBlockSource? Preferred => _sources.Usable.FirstOrDefault(one => _sources.WatchOf(one).Problem is null);
 
     /// <summary>
-    /// Fetches the new blocks that a hint announces. If the listed head does not match the replicated chain, it checks the listing source
-    /// for a fork.
+    /// Fetches the new blocks that a source has listed for this ledger. If the listed newest block does not match the replicated chain, it
+    /// checks that source for a fork.
     /// </summary>
     /// <returns>False if the check must be retried. This method never throws.</returns>
     public Task<bool> CheckAsync(HeadHint hint, CancellationToken stop) => CopyAsync(end => TakeHintAsync(hint, end), stop);
@@ -61,8 +61,8 @@ internal sealed partial class ReplicaLedger
             return false;
         }
 
-        // If the listing source has blocks that the followed source lacks, the check is not done and will be retried. Those blocks are
-        // fetched from the listing source only once the preferred source fails.
+        // The source that listed the new blocks may not be the one that this replica fetches from. If the latter lacks those blocks, the
+        // check is not done, and will be retried. The replica fetches them from the listing source only once its preferred source fails.
         _problems.Clear();
         var isDone = !isAhead || followed == lister;
         WasWhole |= isDone && (lister is null || lister == Preferred);
@@ -141,7 +141,8 @@ internal sealed partial class ReplicaLedger
     }
 
     // Returns true if the replica already has the source's newest block. That happens if it crashed after fetching a new ledger and before
-    // storing the ledger's head. Asking for the head, unlike asking for blocks, does not wake the ledger at the source.
+    // recording that ledger's newest block. Asking the source which block is its newest, unlike asking for blocks, does not wake the ledger
+    // at the source.
     private async Task<bool> HasHeadOfAsync(IBlockSource source, CancellationToken stop) =>
         Height > 0 && await source.ReadHeadsOfAsync(Router.Info.Name, stop) is { } heads
         && ListedHead.In(heads, Router.Info.Name) is { } head && head.Height == Height && await _chains[0].HasAsync(head);

@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <content>
 /// Recovery of a replicated ledger that has run out of memory. The in-memory state of all its shards is dropped and reloaded together,
-/// because a mix of loaded and half-loaded shards would not be a consistent cut.
+/// because a mix of loaded and half-loaded shards could show effects in one shard without their causes in another.
 /// </content>
 internal sealed partial class ReplicaLedger
 {

@@ -65,7 +65,7 @@ internal sealed partial class ReplicaLedger
     /// <summary>True if at least one source is usable and not failing, and no fault has ended the replication.</summary>
     public bool HasSource => _stopped is null && !_sources.Usable.All(_problems.ContainsKey);
 
-    /// <summary>True if the copy cannot be read, or a fault has ended the copying.</summary>
+    /// <summary>True if this replica's stored blocks of the ledger cannot be read, or a fault has ended their replication.</summary>
     public bool IsStopped => _stopped is not null || _unreadable is not null;
 
     /// <summary>
@@ -133,7 +133,7 @@ internal sealed partial class ReplicaLedger
         }
     }
 
-    /// <summary>Ends all copying between two blocks, permanently.</summary>
+    /// <summary>Permanently stops replicating this ledger. It stops between two blocks.</summary>
     public async Task HaltAsync()
     {
         _halted.Cancel();
@@ -144,7 +144,8 @@ internal sealed partial class ReplicaLedger
     /// <summary>Finishes running work, and saves snapshots for the next start.</summary>
     public Task EndAsync() => Task.WhenAll(_chains.Select(chain => chain.EndAsync()));
 
-    // Loads all shards, and only then opens them for reads, because a partly loaded ledger is not a consistent cut.
+    // Loads all shards, and only then opens them for reads, because a partly loaded ledger could show effects in one shard without their
+    // causes in another.
     private async ValueTask LoadAsync(bool again)
     {
         await _loading.WaitAsync();
@@ -325,7 +326,7 @@ internal sealed partial class ReplicaLedger
         }
     }
 
-    /// <returns>True if the source has all blocks of the copy.</returns>
+    /// <returns>True if the source has all blocks that this replica has.</returns>
     private async Task<bool> CompareAsync(IBlockSource source, CancellationToken stop)
     {
         var hasAll = true;

@@ -65,12 +65,12 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     }
 
     /// <summary>
-    /// Fetches each new ledger once it appears in the replicated directory (the list of ledgers). The sources' hints are not enough, since
-    /// a hint is ignored if it arrives before the directory lists its ledger.
+    /// Fetches each new ledger once it appears in the replicated directory (the list of ledgers). The sources' reports of changed ledgers
+    /// are not enough, since such a report is ignored if it arrives before the directory lists its ledger.
     /// </summary>
     /// <remarks>
-    /// A ledger that already has a stored head is skipped. It has caught up once since the directory listed it, so the sources' hints cover
-    /// its later blocks.
+    /// A ledger whose newest block is already recorded (its stored head) is skipped. It has caught up once since the directory listed it,
+    /// so the sources' reports cover its later blocks.
     /// </remarks>
     private async Task FetchNewAsync(int taken, CancellationToken stop)
     {
@@ -154,8 +154,8 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
         return Task.CompletedTask;
     }
 
-    // Reports damaged rows, which reads have skipped. They need no repair here: the next hint for such a ledger opens the ledger, and
-    // stores its head again.
+    // Reports damaged rows, which reads have skipped. Such a row records a ledger's newest block, and needs no repair here: the next time
+    // that a source lists the ledger, the replica opens it and stores the row again.
     private void ReportDamage()
     {
         Array.ForEach(host.Rows.TakeDamage(), _findings.AddLoss);
@@ -168,8 +168,8 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
     /// <returns>False if the check must be repeated.</returns>
     private async Task<bool> CheckAsync(HeadHint hint, CancellationToken stop)
     {
-        // Ignore the hint in three cases. A deleted ledger is not replicated. A ledger that the directory does not list yet is fetched once
-        // it appears there. A ledger that is never closed has its own replication loop.
+        // Ignore this sign of new blocks in three cases. A deleted ledger is not replicated. A ledger that the directory does not list yet
+        // is fetched once it appears there. A ledger that is never closed has its own replication loop.
         if (host.Directory.FindListed(hint.Ledger) is not { IsDeleted: false } info || !OpenCopies.MayClose(info))
         {
             return true;
@@ -198,7 +198,7 @@ internal sealed partial class SleepingCopies(ChangesHost host, FollowerSources s
                 return true;
             }
 
-            // A copy that has failed stays open, so the status shows why.
+            // A ledger that has failed stays open, so the status shows why.
             var isDone = await use.Ledger.CheckAsync(hint, stop);
             if (!isDone || hint.IsFresh)
             {

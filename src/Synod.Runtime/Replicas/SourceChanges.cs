@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, HintQueue hints, ChangesHost host)
 {
-    // After this many consecutive failures to read the changed heads, fall back to a paged scan of all heads. The changes may be too many
-    // for one response.
+    // After this many consecutive failures to read the source's list of changed ledgers, fall back to a paged scan of all ledgers. The
+    // changes may be too many for one response.
     private const int MaxFailures = 3;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
@@ -17,12 +17,12 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     // heads finds the changes that a larger skew hides.
     private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
 
-    // If the source cannot list all its changes, scan all heads at least this often. A block that was committed long after its timestamp
-    // shows up only in such a scan.
+    // If the source cannot list all its changes, scan the newest blocks of all ledgers at least this often. A block that was committed long
+    // after its timestamp shows up only in such a scan.
     private static readonly TimeSpan MaxIncomplete = TimeSpan.FromHours(1);
 
-    // These fields are used only by StepAsync and SaveAsync, which do not run concurrently. _position advances as soon as hints are queued,
-    // but is saved only after those hints have been checked.
+    // These fields are used only by StepAsync and SaveAsync, which do not run concurrently. _position advances as soon as the changed
+    // ledgers are queued for a check, but is saved only after those checks have succeeded.
     private SourcePosition? _position = host.Rows.Note?.Sources.GetValueOrDefault(source.Name);
     private (SourcePosition Position, long Mark)? _unsaved;
     private HeadScan? _scan;
@@ -33,8 +33,8 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     public HintQueue Hints => hints;
 
     /// <summary>
-    /// Returns the names of all ledgers in the range that a page of heads covers. The names come from the replica's own directory and not
-    /// from the page, since the source may omit a ledger.
+    /// Returns the names of all ledgers in the range that a page of the source's list of heads (newest blocks) covers. The names come from
+    /// the replica's own directory and not from the page, since the source may omit a ledger.
     /// </summary>
     /// <param name="after">The last ledger of the page before.</param>
     /// <exception cref="SourceException">The page's cursor does not advance beyond the previous page.</exception>
@@ -92,14 +92,17 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         }
     }
 
-    /// <summary>Saves the pending position in the source's changes, if all hints up to that position have been checked.</summary>
+    /// <summary>
+    /// Saves how far the source's list of changed ledgers has been processed, if all ledgers that it listed up to that position have been
+    /// checked.
+    /// </summary>
     /// <exception cref="StoreException">The position cannot be saved.</exception>
     public async Task SaveAsync()
     {
         if (_unsaved is var (position, mark) && hints.HasChecked(mark))
         {
-            // Store the ledgers' heads before the position. Once the position is saved, a restart does not get these ledgers listed again,
-            // so their heads would stay outdated.
+            // Store the ledgers' heads (newest blocks) before the position in the source's list of changes. Once the position is saved, a
+            // restart does not get these ledgers listed again, so their heads would stay outdated.
             await host.Copies.StoreHeadsAsync();
             await host.Rows.ChangeNoteAsync(
                 note => note with { Sources = new Dictionary<string, SourcePosition>(note.Sources) { [source.Name] = position } });
@@ -166,8 +169,9 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         _failures = 0;
     }
 
-    // Checks whether the source has lost blocks, as in a restore from a backup. Its list of changes cannot show that, because the change
-    // rows were lost too. But a source that has lost any replicated block also lacks the newest one, so checking that one ledger is enough.
+    // Checks whether the source has lost blocks, as in a restore from a backup. Its list of changes cannot show that, because the records
+    // of those changes were lost too. But a source that has lost any replicated block also lacks the newest one, so checking the ledger
+    // with the newest block is enough.
     private async Task CheckNewestAsync(CancellationToken stop)
     {
         await host.Copies.StoreHeadsAsync();
@@ -188,8 +192,9 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
         Offer();
     }
 
-    // Unless a scan is running, makes the current position the next one to be saved. A position that already waits to be saved is not
-    // replaced: under load, the newest position always has unchecked hints, so none would ever be saved.
+    // Unless a scan is running, makes the current position in the source's list of changes the next one to be saved. A position that
+    // already waits to be saved is not replaced: under load, the newest position always has ledgers that still wait for their check, so
+    // none would ever be saved.
     private void Offer()
     {
         if (_scan is null)
@@ -211,7 +216,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 /// <summary>
 /// The parts of a read replica that are needed to replicate sleeping ledgers, which have no replication loop of their own.
 /// </summary>
-/// <param name="Directory">The copy of the list of ledgers.</param>
+/// <param name="Directory">The read replica's own copy of the list of ledgers.</param>
 /// <param name="Copies">The ledgers that are open in memory.</param>
 /// <param name="Rows">The stored heads of closed ledgers, and the replica's progress record.</param>
 /// <param name="Ports">The clock, and the limits.</param>

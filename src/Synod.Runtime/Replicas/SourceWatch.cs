@@ -17,7 +17,7 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     // Each poll reaches back this much further, because a block gets its timestamp before it is committed, and from its leader's clock. The
-    // periodic list of all heads finds the blocks that were delayed by more.
+    // periodic list of all shards' heights finds the blocks that were delayed by more.
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan FullListPeriod = TimeSpan.FromMinutes(1);
 
@@ -35,16 +35,16 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
     /// </summary>
     public bool IsOn => _isOn;
 
-    /// <summary>The source's time in its last response with heads; null before the first response.</summary>
+    /// <summary>The source's time in its last response with shard heights; null before the first response.</summary>
     public Timestamp? Now => Volatile.Read(ref _now) is > 0 and var now ? new Timestamp(now) : null;
 
-    /// <summary>How many requests for heads have failed.</summary>
+    /// <summary>How many requests for the source's list of shard heights have failed.</summary>
     public int Outages => Volatile.Read(ref _outages);
 
-    /// <summary>Why the last request for heads has failed; null if it succeeded.</summary>
+    /// <summary>Why the last request for the source's list of shard heights has failed; null if it succeeded.</summary>
     public string? Problem => _problem;
 
-    /// <summary>The local monotonic timestamp at which the source last listed its heads.</summary>
+    /// <summary>The local monotonic timestamp at which the source last listed its shards' heights.</summary>
     public long AnsweredAt => Volatile.Read(ref _answeredAt);
 
     /// <summary>Polls until it is stopped.</summary>
@@ -131,13 +131,14 @@ internal sealed class SourceWatch(IBlockSource source, TimeProvider time)
         Wake((shard, own) => heads.Heights.TryGetValue(shard, out var height) ? height > own : isWhole);
 
     /// <summary>
-    /// Polls the recently changed heads each second, until a request fails or the source lists no heads. Unless the source's ledgers sleep,
-    /// it also reads all heads once a minute.
+    /// Polls the recently changed heads (the shards' newest blocks) each second, until a request fails or the source lists no heads. Unless
+    /// the source's ledgers sleep, it also reads all heads once a minute.
     /// </summary>
     private async Task PollAsync(Action<ShardHeights?> answered, CancellationToken stop)
     {
-        // The first request asks for changes since the end of time. Its response lists no heads, but says whether the source's ledgers
-        // sleep. If they do, all heads are never read here, and SourceChanges finds the blocks that these polls miss.
+        // The first request only finds out whether the source's ledgers sleep. It asks for changes since the end of time, so its response
+        // lists no shard. If the ledgers sleep, this loop never reads the heights of all shards, and SourceChanges finds the blocks that
+        // these polls miss.
         Timestamp? since = Timestamp.Max;
         long? allReadAt = null;
         try

@@ -14,7 +14,7 @@ internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
 
     /// <summary>
     /// Returns the transactions that may be ambiguous, each with its index in <paramref name="commands"/>. These are the well-formed
-    /// transactions that have a total, or a formula that omits a field.
+    /// transactions that have a total, or a formula (an amount that is computed from a balance) that omits a field.
     /// </summary>
     public static IEnumerable<(int Item, SubmitTransaction Submit)> CandidatesIn(IReadOnlyList<Command> commands)
     {
@@ -31,13 +31,16 @@ internal sealed record Ambiguity(AmbiguityKind Kind, string Text)
     }
 
     /// <summary>
-    /// Returns the formulas that read the balance of the debited account although the sender did not name it: all formulas of a transaction
-    /// with a total, and otherwise those that omit the account.
+    /// Returns the formulas (computed amounts) that read the balance of the debited account although the sender did not name it: all
+    /// formulas of a transaction with a total, and otherwise those that omit the account.
     /// </summary>
     public static IEnumerable<Formula> ImpliedIn(SubmitTransaction submit) =>
         submit.Formulas!.Where(formula => submit.Total is not null || formula.Omitted is FormulaOmission.Account or FormulaOmission.All);
 
-    /// <summary>Returns an ambiguity for each formula of the transaction that names an account but no share.</summary>
+    /// <summary>
+    /// Returns an ambiguity for each formula (computed amount) of the transaction that names an account, but not which share of its balance
+    /// to move.
+    /// </summary>
     public static IEnumerable<Ambiguity> MissingSharesIn(SubmitTransaction submit) =>
         submit.Formulas!.Where(formula => formula.Omitted == FormulaOmission.Share).Select(formula => new Ambiguity(
             AmbiguityKind.MissingShare,

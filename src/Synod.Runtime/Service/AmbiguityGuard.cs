@@ -15,7 +15,8 @@ namespace Synod.Runtime;
 /// <param name="log">Gets the warnings.</param>
 public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
 {
-    // How long the lookups for warnings pause after one has failed. A leader of version 1.6 refuses every such lookup.
+    // After an account lookup has failed, the lookups that only serve to log a warning pause for this long. A leader of version 1.6 refuses
+    // every such lookup.
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<AmbiguityKind, bool> _warned = new();
@@ -92,7 +93,8 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
             return null;
         }
 
-        // If the capture exists, or the pending transaction has ended, the request moves nothing. It may be a retry.
+        // If the capture (a partial posting of the pending transaction) already exists, or the pending transaction has ended, the request
+        // moves nothing. It may be a retry.
         var known = await ledger.AskAsync(new FindTransaction(capture?.Id ?? pending), cancellationToken);
         return known is { Status: not TransactionStatus.Pending } ? null : Ambiguity.IgnoredKey(pending).Refusal;
     }
@@ -148,8 +150,8 @@ public sealed partial class AmbiguityGuard(bool isStrict, ILogger log)
         }
     }
 
-    // Finds the commands' debit-normal accounts, only in order to log a warning. So one lookup at a time is enough, and requests that
-    // arrive during it get an empty set.
+    // Finds the commands' accounts whose normal side is debit. The result only serves to log a warning, so one lookup at a time is enough.
+    // Requests that arrive during a lookup get an empty set.
     private async ValueTask<HashSet<AccountId>> SampleDebitNormalAsync(LedgerShards ledger, IReadOnlyList<Command> commands)
     {
         if (_warned.ContainsKey(AmbiguityKind.ReadsReceiver) || Interlocked.Exchange(ref _isLookingUp, 1) == 1)

@@ -12,7 +12,10 @@ internal sealed class CheckpointKeeper(Shard shard, ICheckpointLog log, TimeProv
 
     private ulong _kept;
 
-    /// <summary>Runs until it is cancelled. The shard does not fall asleep before its newest checkpoint is kept.</summary>
+    /// <summary>
+    /// Saves the shard's newest checkpoint periodically, until it is cancelled. It also keeps the shard from falling asleep before that
+    /// checkpoint is saved.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         shard.Sleep?.KeepCheckpointAsync = async () =>

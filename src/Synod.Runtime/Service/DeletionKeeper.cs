@@ -19,7 +19,8 @@ namespace Synod.Runtime;
 internal sealed class DeletionKeeper(
     LedgerDeletions steps, DeletionPorts ports, Func<ulong, DeletionSteps?> read, Func<bool> leads, Func<LedgerName, Task> closeAsync)
 {
-    // The most ledgers whose data one round drops for the second time. It is limited because new deletion steps wait meanwhile.
+    // A deleted ledger's data is dropped a second time a day later. One round does that for at most this many ledgers, because new deletion
+    // steps wait meanwhile.
     private const int MaxRepeatsPerRound = 16;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
@@ -33,7 +34,7 @@ internal sealed class DeletionKeeper(
 
     private readonly string _store = ChangesNote.IdOf(ports.Acceptors);
 
-    // Failures by ledger name. A failure to read or write the progress records is filed under the name of the ledger directory.
+    // Failures by ledger name. A failure to read or write this loop's saved progress is filed under the name of the ledger directory.
     private readonly RoundFailures _failures = new(ports.Log);
 
     // Used by the loop only. _seen is the position in the directory's log up to which steps have been read. _pending has those steps that
@@ -43,14 +44,15 @@ internal sealed class DeletionKeeper(
     private ulong _seen;
     private bool _isLeader;
 
-    // Used by the loop only: the progress record in the store, the number of the acceptor set that has that record, and the position that
-    // is recorded in the local index.
+    // Used by the loop only: its progress as saved in the store, the number of the set of acceptors that has that record, and its progress
+    // as saved in the local index.
     private DeletionNote? _note;
     private int _noteSet;
     private ulong _notedInIndex;
 
-    // The positions of the two progress records when this process first read them. It drops the data of every ledger that was deleted after
-    // them, even if another process has done so, because it may itself have written data for that ledger since.
+    // How far deletions had been processed when this process first read the two progress records (in the store, and in the local index).
+    // This process drops the data of every ledger that was deleted later, even if another process has already done so. The reason is that
+    // this process may itself have written data for that ledger since.
     private (ulong Shared, ulong Index) _droppedBefore;
 
     // Used by one round of purges at a time.
@@ -134,8 +136,9 @@ internal sealed class DeletionKeeper(
     }
 
     /// <summary>
-    /// Reads the progress records, and restarts from the first deletion step. This is needed at the start, and after a change of timeline
-    /// or leadership: a new leader must complete steps that it skipped while it was not the leader.
+    /// Reads the progress records, and restarts from the first deletion step. This is needed at the start, and in a new timeline (after a
+    /// recovery with data loss), and after a change of leadership: a new leader must complete steps that it skipped while it was not the
+    /// leader.
     /// </summary>
     private async Task BeginAsync(DeletionSteps news, bool isLeader, CancellationToken stop)
     {
@@ -143,8 +146,8 @@ internal sealed class DeletionKeeper(
         var set = ports.Acceptors.Plan.Set;
         var stored = _rows is null ? _note : await _rows.ReadNoteAsync<DeletionNote>(DeletionNote.Name, stop);
 
-        // If the progress record is ahead of the leader's directory, the store was restored to an older state, and the record is ignored. A
-        // standby cannot conclude that, because it may just be behind.
+        // Ignore saved progress that is ahead of the leader's list of ledgers: it means that the store was restored to an older state. A
+        // standby cannot conclude that, because its own list may just be behind.
         var isAhead = isLeader && stored?.Done >= news.Size;
         var note = stored?.Origin == origin && stored.Store == _store && !isAhead ? stored : new DeletionNote(_store, origin);
         if (origin != _note?.Origin || isAhead)
@@ -211,13 +214,13 @@ internal sealed class DeletionKeeper(
     }
 
     /// <summary>
-    /// Advances the progress records to just before the first step that is still pending. The leader also repeats old drops when they are
-    /// due.
+    /// Saves this loop's progress, up to just before the first deletion step that is unfinished. The leader also drops the data of ledgers
+    /// that were deleted earlier a second time, when that is due.
     /// </summary>
     private async Task SaveAsync(CancellationToken stop)
     {
-        // A deletion that only waits for its purge does not hold back the progress records. The purge may wait for weeks, and the ledger's
-        // state shows anyway that it is due.
+        // Progress is saved past a deletion that only waits for its purge (the destruction of its blocks). The purge may wait for weeks,
+        // and the ledger's state shows anyway that it is due.
         var done = _pending.Values.Where(one => !_dropped.Contains(one.Name)).Select(one => one.Position - 1).Append(_seen).Min();
         if (done > _notedInIndex && ports.Index is IDropNote index)
         {
@@ -243,7 +246,8 @@ internal sealed class DeletionKeeper(
             await WriteAsync(note, set, stop);
         }
 
-        // Duration() makes the second drop due also if MarkedAt is far in the future, which means that the clock was set back.
+        // Deleted ledgers' data is dropped a second time after a delay. Duration() makes that due also if MarkedAt is far in the future,
+        // which means that the clock was set back.
         if (note.Repeated < note.Marked && (ports.Time.GetUtcNow() - note.MarkedAt).Duration() >= RepeatAfter)
         {
             await RepeatDropsAsync(note, stop);

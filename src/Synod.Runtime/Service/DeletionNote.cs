@@ -10,7 +10,7 @@ namespace Synod.Runtime;
 /// <param name="Store">
 /// The store's id in hex. After a restore, the table may still contain the record of another store, which is then ignored.
 /// </param>
-/// <param name="Origin">The name of the directory's log, which identifies the timeline.</param>
+/// <param name="Origin">The name of the directory's log, which changes after a recovery with data loss.</param>
 internal sealed record DeletionNote(string Store, string Origin)
 {
     public const string Name = "deletions";

@@ -14,7 +14,7 @@ namespace Synod.Runtime;
 /// poll before it joins its cluster. A read replica registers in every ledger, so the ledgers that this process has open are enough to find
 /// all replicas. If idle ledgers sleep, only the oldest ledger is sure to list all replicas.
 /// </remarks>
-/// <param name="origin">The prefix of the store's origins.</param>
+/// <param name="origin">The prefix of the store's origins (the names of the shards' logs in their checkpoints).</param>
 /// <param name="probe">Asks the read replicas.</param>
 /// <param name="led">The shards that this process leads now.</param>
 /// <param name="followed">The shards that this process follows as a standby.</param>
@@ -25,8 +25,8 @@ internal sealed partial class Fencing(
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
     /// <summary>
-    /// The name of the configuration entry in which a ledger saves the successor's signed key change. Later starts find it, and are fenced
-    /// without asking any read replica.
+    /// The name of the configuration entry that records that a promoted read replica has replaced this store. Its value is the signed key
+    /// change that proves this. Later starts find the entry, and refuse to serve without asking any read replica.
     /// </summary>
     public const string SettingName = "replaced";
 
@@ -35,8 +35,8 @@ internal sealed partial class Fencing(
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    // How often the loop checks for a reason to poll before Period is over: a new read replica, a fence that another process has saved, or
-    // a failed round.
+    // How often the loop checks for a reason to poll before Period is over: a new read replica, another process's record that the store was
+    // replaced, or a failed round.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
     private readonly string _directory = new ShardOrigin(origin, ShardKey.Directory).ToString();
@@ -58,11 +58,15 @@ internal sealed partial class Fencing(
     public FormatGate? Format { get; init; }
 
     /// <summary>
-    /// A copy of the oldest ledger's list of read replicas, for use while that ledger is damaged; null for a store that keeps no alarms.
+    /// Keeps a copy of the oldest ledger's list of read replicas outside that ledger, for use while the ledger is damaged. Null for a store
+    /// that has no table for sleeping ledgers, where the copy is kept.
     /// </summary>
     public FencingNotes? Notes { get; init; }
 
-    /// <summary>Completes after the first successful round, which either finds that the process may accept commands or fences it.</summary>
+    /// <summary>
+    /// Completes after the first successful poll of the read replicas. That poll either finds that this process may accept commands, or
+    /// that it was replaced and must refuse them.
+    /// </summary>
     public Task Asked => _asked.Task;
 
     /// <summary>
@@ -117,8 +121,8 @@ internal sealed partial class Fencing(
     }
 
     /// <summary>
-    /// Polls the read replicas once, and fences this process if one proves that the store was replaced. A replica that does not respond
-    /// counts as not promoted.
+    /// Polls the read replicas once, and makes this process refuse all requests if one proves that the store was replaced. A replica that
+    /// does not respond counts as not promoted.
     /// </summary>
     /// <exception cref="UnavailableException">A shard that the round needs does not answer.</exception>
     public async Task AskAsync(CancellationToken cancellationToken)
@@ -136,8 +140,8 @@ internal sealed partial class Fencing(
 
     private async Task RunRoundAsync(CancellationToken cancellationToken)
     {
-        // Read the complete chains first. In the other order, a shard that finishes its recovery between the two reads would count as
-        // complete, although its settings were read too early.
+        // Read the fully loaded chains first, and all chains second. In the other order, a shard could finish its recovery between the two
+        // reads. It would count as fully loaded, although its settings were read too early.
         var whole = ReadLedgers(FullyLoadedChains);
         var ledgers = ReadLedgers(Held);
         Setting[] settings = [.. ledgers.SelectMany(ledger => ledger.Settings.Values)];
@@ -196,7 +200,7 @@ internal sealed partial class Fencing(
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            // Without this loop nothing would fence the process, so it survives every exception.
+            // Catch every exception: without this loop, nothing would stop the process after a read replica has replaced it.
             var text = "This process cannot check now whether a read replica has taken its place: " + e.Message;
             _failures.Report(this, new Trouble(BackgroundWork.Fencing, text), e);
             _warnings = [];
@@ -212,8 +216,8 @@ internal sealed partial class Fencing(
             return;
         }
 
-        // Confirm the current key by a strong read before fencing. This service may have changed its key itself, and the read replica may
-        // have copied that change before this process has read it.
+        // Before concluding that this service was replaced, confirm its current signing key by a strong read. This service may have changed
+        // its key itself, and the read replica may have copied that change before this process has read it.
         var service = await reachAsync(cancellationToken);
         var key = await service.ConfirmKeyAsync(cancellationToken);
         if (answers.FirstOrDefault(answer => FindKeyChange(answer, key) is not null) is { } successor)
@@ -259,8 +263,8 @@ internal sealed partial class Fencing(
             + "Use that service: whatever this one signed from now on would be refused.",
     };
 
-    // Publishes the round's responses and warnings. A promoted read replica finds its own address among the registered ones, so a response
-    // with this service's own origin and key is left out.
+    // Publishes the read replicas' responses, and the round's warnings. A response with this service's own log name and key is left out: if
+    // this service is a promoted read replica, its own address is still registered, and so it polls itself.
     private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers, string?[] failures)
     {
         var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
@@ -305,9 +309,9 @@ internal sealed partial class Fencing(
     private Shard? FindLeaderOfOldest() =>
         FindOldestLedger() is { } oldest ? led().FirstOrDefault(shard => shard.Key == new ShardKey(oldest.Name, 0)) : null;
 
-    // Reads the configuration entries of the oldest ledger, which lists all read replicas. Returns none if this process has that ledger
-    // open, or if ledgers do not sleep, so that its other ledgers list the same replicas. WhyUnknown is set if the list is needed but
-    // damaged.
+    // Reads the configuration entries of the oldest ledger, which lists all read replicas. Returns no entries in two cases: this process
+    // already has that ledger open, or ledgers do not sleep (every ledger then lists the same replicas). WhyUnknown is set if the list of
+    // replicas is needed but damaged.
     private async Task<(IReadOnlyList<Setting> Settings, string? WhyUnknown)> ReadOldestAsync(
         ChainSummary[] held, CancellationToken cancellationToken)
     {

@@ -4,10 +4,10 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Stores the two things that <see cref="Fencing"/> needs outside any ledger, so that a damaged ledger cannot hide them: a copy of the
-/// oldest ledger's list of read replicas, and the signed key change that has fenced the store. Both are records in the acceptors' table of
-/// alarms (docs/internals/sleeping.md, "The list of read replicas"). Writes must not overlap.
+/// oldest ledger's list of read replicas, and the signed key change which proves that a read replica has replaced the store. Both are
+/// records in the acceptors' table for sleeping ledgers (docs/internals/sleeping.md, "The list of read replicas"). Writes must not overlap.
 /// </summary>
-/// <param name="store">Acceptors that keep alarms.</param>
+/// <param name="store">Acceptors that have the table for sleeping ledgers (the table of alarms).</param>
 /// <param name="timeout">How long one acceptor may take.</param>
 /// <param name="time">The clock for the time-out and the renewals.</param>
 internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, TimeProvider time)
@@ -26,8 +26,9 @@ internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, Time
     private string StoreId => $"{store.Store:x32}";
 
     /// <summary>
-    /// True if the leader of the oldest ledger must save its list of read replicas again: the list, the leader's alarm or the set of
-    /// acceptors has changed since the last write, or that write is an hour old.
+    /// True if the leader of the oldest ledger must save its list of read replicas again. That is so if the last write is an hour old, or
+    /// if one of these has changed since: the list, the set of acceptors, or the leader's alarm (the stored row that marks the ledger as
+    /// awake under this leader).
     /// </summary>
     internal bool IsDue(Shard leader) => leader.AlarmAtTip is { } alarm
         && !(_written is { } last && last.Alarm == alarm && last.Set == store.Plan.Set && time.GetElapsedTime(last.At) < RenewalPeriod
@@ -78,7 +79,10 @@ internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, Time
     internal Task SaveFenceAsync(string change, CancellationToken cancellationToken) =>
         _rows.WriteNoteAsync(Fencing.SettingName, new FenceNote(StoreId, change), cancellationToken);
 
-    /// <summary>The signed change of key that has fenced the store, in any timeline; null if none has.</summary>
+    /// <summary>
+    /// Reads the signed key change which proves that a read replica has replaced this store; null if none is saved. A recovery with data
+    /// loss since then makes no difference.
+    /// </summary>
     internal async Task<string?> ReadFenceAsync(CancellationToken cancellationToken) =>
         await _rows.ReadNoteAsync<FenceNote>(Fencing.SettingName, cancellationToken) is { } note && note.Store == StoreId
             ? note.Change
@@ -92,9 +96,9 @@ internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, Time
         return [.. KnownFollower.In(settings).Select(one => one.Setting), .. settings.Where(one => one.Name == Fencing.SettingName)];
     }
 
-    // Reads the copy of the list, but only if its writer's alarm still exists. A later leader, such as one of version 1.6, may have
-    // registered a replica without updating the copy. Every later leader deletes the writer's alarm, which shows that the copy may be
-    // outdated.
+    // Reads the saved copy of the list of read replicas, but only if no other leader has taken the ledger over since it was written. A
+    // later leader, such as one of version 1.6, may have registered a replica without updating the copy. The test is whether the writer's
+    // alarm (its row that marks the ledger as awake) still exists, because every later leader deletes that row.
     private async Task<ListNote?> ReadCurrentAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         await _rows.ReadNoteAsync<ListNote>(ListName, cancellationToken) is { Settings: { } settings } note
         && note.Store == StoreId && Array.TrueForAll(settings, setting => setting is { Name: not null, Value: not null })

@@ -13,8 +13,8 @@ namespace Synod.Runtime;
 public partial interface ILedgerService
 {
     /// <summary>
-    /// Null while this service answers and at least one ledger, if any exists, accepts writes. Otherwise the reason: not ready yet, fenced,
-    /// draining, or a wrong clock.
+    /// Null while this service answers and at least one ledger, if any exists, accepts writes. Otherwise the reason: not ready yet,
+    /// replaced by another process (fenced), shutting down, or a wrong clock.
     /// </summary>
     UnavailableException? Unavailable { get; }
 
@@ -25,20 +25,20 @@ public partial interface ILedgerService
     TimeSpan AheadOfClock => TimeSpan.Zero;
 
     /// <summary>
-    /// <see cref="Unavailable"/>, after probing the acceptors. An idle service would not otherwise notice that they are gone, or that
-    /// another process has taken over.
+    /// Probes the acceptors, and then returns <see cref="Unavailable"/>. Without the probe, an idle service would not notice that the
+    /// acceptors are gone, or that another process has taken over.
     /// </summary>
     ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
     /// <summary>
-    /// Like <see cref="CheckAsync"/>, but a silo also reports reduced redundancy: a demoted silo, a silent acceptor, missing votes, or a
-    /// standby that lags behind its shard. No silo should be stopped while it reports one of these.
+    /// Like <see cref="CheckAsync"/>, but a silo also reports reduced redundancy: a demoted silo (one that may lead no shard), a silent
+    /// acceptor, missing votes, or a standby that lags behind its shard. No silo should be stopped while it reports one of these.
     /// </summary>
     ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => CheckAsync(cancellationToken);
 
     /// <summary>
-    /// Why this node is not fully voting yet: it has no acceptor, or has not fetched the votes that it missed while it was down. Null if it
-    /// is voting, or if this process is not a node.
+    /// Why this node (a silo with an acceptor on its own disk) is not fully voting yet: it has no acceptor, or has not fetched the votes
+    /// that it missed while it was down. Null if it is voting, or if this process is not a node.
     /// </summary>
     UnavailableException? WhyNotVoting => null;
 
@@ -87,7 +87,7 @@ public partial interface ILedgerService
     /// </summary>
     ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) => default;
 
-    /// <summary>The timeline in which this process reads a ledger now.</summary>
+    /// <summary>The timeline in which this process reads a ledger now. Each recovery with data loss begins a new timeline.</summary>
     Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
 
     /// <summary>False if the ledger is known to have one shard. Writes to other ledgers need more memory.</summary>
@@ -96,7 +96,10 @@ public partial interface ILedgerService
     /// <summary>The opaque name of this silo, for clients; null if the process is not a silo.</summary>
     string? SiloAlias => null;
 
-    /// <summary>The <see cref="SiloAlias"/> of the leader of a ledger's first shard; null unless the ledger is in use here.</summary>
+    /// <summary>
+    /// The opaque name (<see cref="SiloAlias"/>) of the silo that leads a ledger's first shard; null unless this process is using the
+    /// ledger.
+    /// </summary>
     string? FindLeaderAlias(LedgerName ledger) => null;
 
     /// <summary>
@@ -157,14 +160,14 @@ public partial interface ILedgerService
         throw new NotSupportedException("This service does not support listing heads.");
 
     /// <summary>
-    /// Like <see cref="ReadHeadsAsync"/>, but without reading the store. So the result may lack sleeping shards: see
-    /// <see cref="ShardHeads.Covers"/>.
+    /// Returns the shards' newest blocks like <see cref="ReadHeadsAsync"/>, but without reading the store. So the result may lack sleeping
+    /// shards: see <see cref="ShardHeads.Covers"/>.
     /// </summary>
     ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) => ReadHeadsAsync(cancellationToken);
 
     /// <summary>
-    /// Adds to <paramref name="recent"/> the heads of the sleeping shards that have changed since a time, so that the result has every
-    /// change since then.
+    /// Adds to <paramref name="recent"/> the heads (newest blocks) of the sleeping shards that have changed since a time, so that the
+    /// result has every change since then.
     /// </summary>
     /// <param name="recent">An earlier result of <see cref="ReadRecentHeadsAsync"/>.</param>
     /// <param name="since">A time of the service's clock.</param>
@@ -173,19 +176,22 @@ public partial interface ILedgerService
         ReadHeadsAsync(cancellationToken);
 
     /// <summary>
-    /// Like <see cref="AddChangedHeadsAsync"/>, but reads far fewer rows. It is for a caller that polls frequently, and uses the result
-    /// only through <see cref="ShardHeads.Since"/>.
+    /// Adds the newest blocks of changed sleeping shards like <see cref="AddChangedHeadsAsync"/>, but reads far fewer rows. It is for a
+    /// caller that polls frequently, and uses the result only through <see cref="ShardHeads.Since"/>.
     /// </summary>
     ValueTask<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
         AddChangedHeadsAsync(recent, since, cancellationToken);
 
-    /// <summary>Adds the head of one ledger, if it sleeps, to an earlier result of <see cref="ReadRecentHeadsAsync"/>.</summary>
+    /// <summary>
+    /// Adds the head (newest block) of one ledger, if it sleeps, to an earlier result of <see cref="ReadRecentHeadsAsync"/>.
+    /// </summary>
     ValueTask<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
 
     /// <summary>
-    /// Like <see cref="ReadHeadsAsync"/>, but the result is only sure to contain one page of ledgers: the first <paramref name="ledgers"/>
-    /// whose names follow <paramref name="after"/>. If that is null, the page starts with the first ledger.
+    /// Returns the shards' newest blocks like <see cref="ReadHeadsAsync"/>, but the result is only sure to contain one page of ledgers: the
+    /// first <paramref name="ledgers"/> whose names follow <paramref name="after"/>. If that is null, the page starts with the first
+    /// ledger.
     /// </summary>
     ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
         ReadHeadsAsync(cancellationToken);
@@ -227,8 +233,8 @@ public partial interface ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Executes commands that open, submit, post, void or reverse (docs/reference/api/batches.md). If the batch is refused as a
-    /// whole, every result is that refusal, with its <see cref="Refusal.Item"/>.
+    /// Executes a batch of commands that open accounts, or submit, post, void or reverse transactions (docs/reference/api/batches.md). If
+    /// the batch is refused as a whole, every result is that refusal, with its <see cref="Refusal.Item"/>.
     /// </summary>
     /// <param name="commands">
     /// The items of the batch. They are independent of each other unless <paramref name="atomic"/> or <paramref name="preview"/> is set.

@@ -4,8 +4,9 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Deletes ledgers (docs/internals/deletion.md). A deletion first seals a ledger against new commands. After a grace period it ends the
-/// ledger's chains and writes a tombstone, and <see cref="DeletionKeeper"/> then destroys the blocks. Each step is recorded in the ledger
-/// directory (the list of ledgers) before the shards take it, so that another process can finish it after a crash.
+/// ledger's chains and writes a tombstone (the record that the ledger is deleted), and <see cref="DeletionKeeper"/> then destroys the
+/// blocks. Each step is recorded in the ledger directory (the list of ledgers) before the shards take it, so that another process can
+/// finish it after a crash.
 /// </summary>
 /// <remarks>
 /// Every call may be repeated, in any process. A refusal is a <see cref="RefusedException"/>. After an
@@ -28,32 +29,37 @@ public sealed partial class LedgerDeletions
     /// <summary>Returns all ledgers, including deleted ones, sorted by name.</summary>
     public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) => _service.ListAllAsync(cancellationToken);
 
-    /// <summary>Returns the status of a ledger's deletion. A ledger that was never sealed is reported as open, at step 0.</summary>
+    /// <summary>
+    /// Returns the status of a ledger's deletion. A ledger whose deletion was never begun is reported as open, at step 0.
+    /// </summary>
     public ValueTask<DeletionStatus> FindAsync(LedgerName ledger, CancellationToken cancellationToken) => ServiceAnswer.OfAsync(async () =>
     {
         var listed = await ReadAsync(ledger, cancellationToken);
         return await StatusOfAsync(DeletionOf(listed), await FollowersAsync(listed, cancellationToken), cancellationToken);
     });
 
-    /// <summary>Seals a ledger, and begins its grace period. It returns when all shards refuse new commands.</summary>
+    /// <summary>
+    /// Begins a ledger's deletion: seals the ledger against new commands, and starts the grace period in which that can be undone. It
+    /// returns when all shards refuse new commands.
+    /// </summary>
     public ValueTask<DeletionStatus> DeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         RequestAsync(ledger, LedgerState.Sealed, cancellationToken);
 
-    /// <summary>Opens a sealed ledger again.</summary>
+    /// <summary>Undoes the first step of a deletion, so that the ledger accepts commands again.</summary>
     /// <exception cref="LedgerNotFoundException">The ledger does not exist, or its purge has begun.</exception>
     public ValueTask<DeletionStatus> UndeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         RequestAsync(ledger, LedgerState.Open, cancellationToken);
 
     /// <summary>
-    /// Deletes a sealed ledger permanently. It returns once the ledger directory has recorded the deletion. The blocks are destroyed in the
-    /// background.
+    /// Permanently deletes a ledger that is already sealed (closed to new commands). It returns once the ledger directory has recorded the
+    /// deletion. The blocks are destroyed in the background.
     /// </summary>
     public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         RequestAsync(ledger, LedgerState.Ending, cancellationToken);
 
     /// <summary>
     /// Applies a deletion step that the ledger directory has committed to all of the ledger's shards. If the step ends their chains, it
-    /// then writes the tombstone, with each shard's last block header, to the directory.
+    /// then records in the directory that the ledger is deleted. That record, the tombstone, has each shard's last block header.
     /// </summary>
     internal async Task CompleteAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
     {
@@ -112,8 +118,8 @@ public sealed partial class LedgerDeletions
             _ => throw new LedgerNotFoundException(name.Value),
         };
 
-    // True if no ledger of this store was ever sealed, so that the store format may need raising. HasDeletions also covers a ledger that
-    // was sealed and then reopened. If it is out of date, the only cost is another check of the format.
+    // True if no deletion was ever begun in this store, so that the store format may need raising first. HasDeletions is also true after a
+    // deletion that was undone. If HasDeletions is out of date, the only cost is another check of the format.
     private async Task<bool> IsFirstSealAsync(CancellationToken cancellationToken) => !_service.HasDeletions
         && await _service.FindLedgersAsync(new ListLedgers(1, States: ListLedgers.AllStates[1..]), cancellationToken) is [];
 
@@ -181,8 +187,9 @@ public sealed partial class LedgerDeletions
         return await TryWriteAsync(next, cancellationToken) ? new ShardStage(wish, next.Step) : null;
     }
 
-    // Prepares the irreversible step of a deletion. It checks that every shard responds and is sealed, and resolves the prepared legs of
-    // cross-shard transactions that are already decided, so that they precede the last blocks. It also hands on the list of read replicas.
+    // Prepares the irreversible step of a deletion. It checks that every shard responds and refuses new commands. It finishes the shards'
+    // parts of cross-shard transactions that are already decided, so that those parts precede the last blocks. It also copies the ledger's
+    // list of read replicas to the next ledger, if needed.
     private async Task SettleAsync(LedgerName name, ShardStage seal, CancellationToken cancellationToken)
     {
         try

@@ -12,8 +12,8 @@ public abstract partial class LedgerService
     private readonly HeadCache _allHeads = new();
 
     /// <summary>
-    /// The acceptors' rows with the heads of sleeping ledgers. A silo without <c>--sleep-after</c> needs them too, because other silos may
-    /// let ledgers sleep.
+    /// The rows on the acceptors that record each sleeping ledger's newest block. A silo without <c>--sleep-after</c> needs these rows too,
+    /// because other silos may let ledgers sleep.
     /// </summary>
     private protected virtual StoreAlarms StoredHeads =>
         Alarms?.Rows ?? new StoreAlarms(DeletionPorts!.Acceptors, StoreAlarms.ListTimeout, DeletionPorts.Time);
@@ -86,7 +86,8 @@ public abstract partial class LedgerService
 
         var from = since < recent.Now ? since : recent.Now;
 
-        // Skip the check for leaderless ledgers if the caller is polling. Polls come each second, which is too often to read all alarms.
+        // A check for ledgers whose leader has crashed must read all alarms (the rows that mark ledgers as awake). Skip it if the caller is
+        // polling, because polls come each second, which is too often for that read.
         var leaderless = IsPoll(recent, since) ? [] : await FindLeaderlessAsync(recent, cancellationToken);
         if (await ReadChangedAsync(from, NewHeads.BlockAheadOfRow, cancellationToken) is { } changed)
         {
@@ -111,8 +112,8 @@ public abstract partial class LedgerService
             : recent);
 
     /// <summary>
-    /// Returns the heads of the awake shards of all processes, followed by those of the shards that are falling asleep and have not stored
-    /// their heads yet (<see cref="AlarmWatch.ListUnstored"/>).
+    /// Returns the heads (newest blocks) of the awake shards of all processes, followed by those of the shards that are falling asleep and
+    /// have not stored their heads yet (<see cref="AlarmWatch.ListUnstored"/>).
     /// </summary>
     /// <returns>The heads, and whether any process lets ledgers sleep.</returns>
     protected virtual async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync()
@@ -134,7 +135,10 @@ public abstract partial class LedgerService
     private static bool IsPoll(ShardHeads recent, Timestamp since) =>
         since > Timestamp.From(recent.Now.ToDateTimeOffset() - NewHeads.Window);
 
-    /// <summary>Reads up to <paramref name="count"/> stored heads of the ledgers whose names follow <paramref name="after"/>.</summary>
+    /// <summary>
+    /// Reads up to <paramref name="count"/> stored heads (each is a ledger's newest block when it last fell asleep) of the ledgers whose
+    /// names follow <paramref name="after"/>.
+    /// </summary>
     private async Task<List<SleepingHead>> ReadStoredAsync(LedgerName? after, int count, CancellationToken cancellationToken)
     {
         var heads = new List<SleepingHead>();
@@ -148,8 +152,9 @@ public abstract partial class LedgerService
     }
 
     /// <summary>
-    /// Brings a page of stored heads up to date, and removes the ledgers whose heads cannot be trusted: those with an alarm that is due at
-    /// once but no leader. It reads only the alarms of the ledgers in the page.
+    /// Brings a page of stored heads (the newest blocks of sleeping ledgers) up to date, and removes those that cannot be trusted. A head
+    /// cannot be trusted if an alarm row marks its ledger as awake, but the ledger has no leader. It reads only the alarms of the ledgers
+    /// in the page.
     /// </summary>
     private async Task<IEnumerable<LedShard>> ConfirmStoredAsync(
         List<SleepingHead> stored, LedgerName? after, ShardHeads recent, CancellationToken stop)
@@ -157,8 +162,8 @@ public abstract partial class LedgerService
         var armed = await StoredHeads.FindArmedAsync([.. stored.Select(head => head.Ledger)], stop);
         var leaderless = armed.Except(recent.Led.Select(head => head.Key.Ledger));
 
-        // A ledger may have stored a newer head and deleted its alarm between the read of the heads and that of the alarms. So look for
-        // newer heads.
+        // Look for newer heads (newest blocks). A ledger may have fallen asleep between the read of the heads and the read of the alarms,
+        // which mark ledgers as awake. It has then stored a newer head and deleted its alarm, and both reads have missed that.
         IEnumerable<SleepingHead>? newer = await ReadChangedAsync(recent.Now, NewHeads.BlockAheadOfRow, stop);
         var changed = (newer ?? await ReadStoredAsync(after, stored.Count, stop)).ToLookup(head => head.Ledger);
         return stored.ExceptBy(leaderless, head => head.Ledger)
@@ -167,9 +172,12 @@ public abstract partial class LedgerService
 
     /// <summary>
     /// Returns the ledgers that did not fall asleep cleanly and that no leader reports, as after a crash. Their chains may be longer than
-    /// their stored heads say.
+    /// was recorded when they last fell asleep.
     /// </summary>
-    /// <remarks>Call it before reading the stored heads, because a leader stores its new head before it deletes its alarm.</remarks>
+    /// <remarks>
+    /// Call it before reading the stored heads (newest blocks). A leader that falls asleep stores its new head first, and then deletes the
+    /// alarm that marks the ledger as awake.
+    /// </remarks>
     private async Task<LedgerName[]> FindLeaderlessAsync(ShardHeads recent, CancellationToken cancellationToken)
     {
         var armed = recent.Sleeps ? await StoredHeads.ReadDueAsync(AtOnce, cancellationToken) : [];

@@ -50,8 +50,8 @@ public abstract partial class LedgerService
             : [];
 
     /// <summary>
-    /// Called before a ledger's purge. If the ledger has the read replicas' registrations for all ledgers, this copies them to the next
-    /// ledger by age, which may become the oldest.
+    /// Called before a ledger is permanently deleted. Read replicas may register once for all ledgers, in the oldest one. If this ledger
+    /// has such registrations, they are copied to the next ledger by age, which may become the oldest.
     /// </summary>
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
@@ -61,8 +61,9 @@ public abstract partial class LedgerService
             return;
         }
 
-        // Also take the registrations of the oldest other ledger, and read them first. If that ledger is being purged too, it may copy them
-        // to this ledger too late for them to be passed on.
+        // Also pass on the read replicas' registrations from the oldest other ledger, and read those first. That ledger may be under
+        // deletion too. It would then copy its registrations into the ledger that is deleted here, possibly too late for this call to see
+        // them.
         var ofOldest = await ReadNotesOfOldestAsync(ledger.Name, cancellationToken);
         Setting[] notes = [.. NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)), .. ofOldest];
         var there = await ReadSettingsAsync(next, cancellationToken);
@@ -88,7 +89,7 @@ public abstract partial class LedgerService
 
     /// <summary>
     /// Sets a configuration entry in every ledger except those of a consortium. If ledgers sleep, it sets the entry only in the oldest
-    /// ledger. It works even while this process is fenced.
+    /// ledger. It works even while this process is fenced (refuses requests because it was replaced).
     /// </summary>
     /// <returns>False if any ledger did not store the entry.</returns>
     internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
@@ -139,8 +140,8 @@ public abstract partial class LedgerService
             }
             catch (Exception e) when (LedgerDeletions.IsTombstone(e) || e is UnavailableException { Reason: UnavailableReason.Stopped })
             {
-                // If that ledger was purged, it has passed its registrations on, so look for the new oldest. If it has stopped and needs an
-                // operator, it must not block the purge of other ledgers.
+                // If the oldest ledger was deleted meanwhile, it has passed the read replicas' registrations on, so look for the new
+                // oldest. If it has stopped and needs an operator, that must not block the deletion of other ledgers.
                 ended = oldest.Name;
             }
         }
@@ -165,9 +166,9 @@ internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo
 }
 
 /// <summary>
-/// A query to the ledger directory for the ledger that inherits a sealed ledger's list of read replicas: the next one by age. It is read
-/// after leadership is confirmed. The result is null if there is no younger ledger, or if an older ledger is not sealed and so keeps the
-/// list.
+/// A query to the ledger directory: which ledger inherits the list of read replicas from a ledger that is being deleted? That is the next
+/// one by age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is
+/// read after leadership is confirmed.
 /// </summary>
 internal sealed record FindHeir(LedgerName Ledger) : ShardQuestion<LedgerInfo?>
 {

@@ -16,7 +16,10 @@ public abstract partial class LedgerService
     /// <summary>The health warnings of the background work for sleeping ledgers.</summary>
     public IEnumerable<Trouble> SleepTroubles => _sleep?.Troubles ?? [];
 
-    /// <summary>This process's view of the alarms that wake sleeping ledgers; null if this process does not let ledgers sleep.</summary>
+    /// <summary>
+    /// This process's view of the alarms (stored rows that say when a ledger must be woken); null if this process does not let ledgers
+    /// sleep.
+    /// </summary>
     protected virtual AlarmWatch? Alarms => null;
 
     /// <summary>A summary of the list of ledgers, as far as this process has read it; null until it has loaded the list.</summary>
@@ -47,7 +50,9 @@ public abstract partial class LedgerService
         CreateSleepKeeper(token => RequireFormatAsync(StoreFeature.Sleep.Format, StoreFeature.Sleep.Name, token), maxBlocks, log)
             ?.RunAsync(time, stop) ?? Task.CompletedTask;
 
-    /// <summary>Reads the alarms once for all silos that ask at about the same time.</summary>
+    /// <summary>
+    /// Reads the alarms (stored rows that say when a ledger must be woken) once for all silos that ask at about the same time.
+    /// </summary>
     /// <returns>
     /// The alarms that are due soon. Null unless this process is the poller (the silo that reads alarms and timers for the whole cluster)
     /// and can read both.
@@ -55,8 +60,8 @@ public abstract partial class LedgerService
     public Task<AlarmShare?> ShareAlarmsAsync() => _sleep?.ShareAsync() ?? Task.FromResult<AlarmShare?>(null);
 
     /// <summary>
-    /// Wakes the ledger of a due timer, at the request of the silo that polls the timers for the cluster. It does nothing in a process that
-    /// does not let ledgers sleep.
+    /// Wakes a sleeping ledger whose timed work, such as an expiry, is due. The silo that watches the due times for the whole cluster calls
+    /// this. It does nothing in a process that does not let ledgers sleep.
     /// </summary>
     /// <returns>Why the ledger could not be woken; null on success.</returns>
     public Task<string?> ServeTimerAsync(TimeKey timer) =>
@@ -121,8 +126,9 @@ public abstract partial class LedgerService
             return await Directory.LedgersAsync(cancellationToken);
         }
 
-        // The leaders' reports miss the shards of a slow silo, and shards that are still waking. Find those by their alarms, which are due
-        // at once while a ledger is awake. Ledgers that never sleep have no alarms, and are added separately.
+        // The leaders' reports miss the shards of a slow silo, and shards that are still waking. Find those by their alarms: a ledger has a
+        // stored alarm row that is due at once for as long as it is awake. Ledgers that never sleep have no alarms, and are added
+        // separately.
         var armed = await watch.Rows.ReadDueAsync(default, cancellationToken);
         var awake = (await ListLedAsync()).Select(shard => shard.Key.Ledger)
             .Union(armed.Select(alarm => alarm.Ledger))

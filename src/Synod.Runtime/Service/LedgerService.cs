@@ -96,7 +96,7 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The shard whose chain lists the ledgers.</summary>
     protected abstract IShard Directory { get; }
 
-    /// <summary>The shards of the ledgers that this process leads, in any order.</summary>
+    /// <summary>The shards that this process leads, in any order.</summary>
     protected virtual IEnumerable<Shard> LedHere => [];
 
     /// <summary>The ledger directory, presented as a ledger of one shard.</summary>
@@ -173,8 +173,8 @@ public abstract partial class LedgerService : ILedgerService
     /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
-        // Read how far every shard is behind before any shard accepts the clock. Once one shard has accepted it, all shards of that process
-        // trust it, and the size of the jump could no longer be measured.
+        // Measure how far every shard's time is behind the clock, before any shard accepts the clock's jump. Once one shard has accepted
+        // it, all shards of that process trust the clock, and the size of the jump could no longer be measured.
         var ledgers = await ListAwakeAsync(cancellationToken);
         var read = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(ReadClocksAsync)).WaitAsync(cancellationToken);
         var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(Directory)).ToArray();

@@ -9,7 +9,9 @@ public sealed partial class LocalLedgers
 
     private readonly AlarmWatch? _alarms;
 
-    /// <summary>True if sleep is turned on. A new process then takes over only the ledger directory and the awake ledgers.</summary>
+    /// <summary>
+    /// True if idle ledgers may sleep. A starting process then opens only the list of ledgers and the ledgers that were awake.
+    /// </summary>
     public bool LetsLedgersSleep => _alarms?.IsOn == true;
 
     /// <inheritdoc/>
@@ -23,7 +25,8 @@ public sealed partial class LocalLedgers
         _ledgers.GetValueOrDefault(shard.Ledger)?.Shards[shard.Number] is { IsInTransition: false } led ? led : null;
 
     /// <summary>
-    /// Creates the <see cref="SleepKeeper"/>, reads the alarms and tries to turn sleep on. It retries until the alarms can be read.
+    /// Creates the <see cref="SleepKeeper"/>, reads the alarms (stored rows that say which ledgers must be woken), and tries to turn sleep
+    /// on. It retries until the alarms can be read.
     /// </summary>
     /// <returns>The keeper, which does not run yet; null if this process was started without the option for sleep.</returns>
     private async Task<SleepKeeper?> PrepareSleepAsync(CancellationToken cancellationToken)

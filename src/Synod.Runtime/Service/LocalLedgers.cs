@@ -176,13 +176,13 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
     private IEnumerable<Task> Loops => _loops.Concat(_ledgers.Values.SelectMany(ledger => ledger.Loops));
 
-    /// <summary>Recovers the shards of all ledgers that cannot sleep, which fences their previous leader.</summary>
+    /// <summary>Recovers the shards of all ledgers that cannot sleep, which keeps their previous leader from writing.</summary>
     /// <returns>How each shard was recovered, the directory's first.</returns>
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
-        // Start vote repair and the refresh of the acceptor plan before the shards. A shard's recovery may need repaired votes, or a plan
-        // that another process has written.
+        // Start vote repair and the refresh of the acceptor plan (the record of which acceptors the store has) before the shards. A shard's
+        // recovery may need repaired votes, or a plan that another process has written.
         _repairLoop = _repair is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
         RunUntilDrain(BackgroundWork.Change, stop => KeepAcceptorsAsync(
             _ports.Store, _ports.Mending?.CopyNotes, _ports.Format, _options, _ports.Entropy, _ports.Time, _logs.CreateLogger<Shard>(),
@@ -261,9 +261,13 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps polling the read replicas in the background, until the service drains or is fenced.</summary>
+    /// <summary>
+    /// Keeps polling the read replicas in the background, until the service shuts down, or learns that a replica has replaced it.
+    /// </summary>
     /// <param name="time">The clock of the pauses.</param>
-    /// <param name="fenced">Called with the reason if this process is fenced, after the attempt to save the fence in the ledgers.</param>
+    /// <param name="fenced">
+    /// Called with the reason if a read replica has replaced this process, after the attempt to record that in the ledgers.
+    /// </param>
     public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced) =>
         RunUntilDrain(BackgroundWork.Fencing, async stop =>
         {
@@ -280,8 +284,8 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         });
 
     /// <summary>
-    /// Waits for the background work that continues after commands are answered: first the remaining legs of cross-shard transactions, and
-    /// then the requests to the acceptors that were slower than the majority.
+    /// Waits for the background work that continues after commands are answered: first the remaining shards' parts of cross-shard
+    /// transactions, and then the requests to the acceptors that were slower than the majority.
     /// </summary>
     internal async Task WhenIdleAsync()
     {
@@ -398,8 +402,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private static bool AffectsAllShards(UnavailableException? why) =>
         why is { Reason: UnavailableReason.NoQuorum or UnavailableReason.Fenced or UnavailableReason.Standby };
 
-    // True if the server may start although this shard is damaged. An index that is ahead of the votes fails the start: the whole store may
-    // have been rolled back, which would also undo revocations of API keys. An index that is merely unreadable is no such evidence.
+    // True if the server may start although this shard is damaged. It may not if the shard's index has blocks that the votes lack: the
+    // whole store may then have been rolled back, which would also undo revocations of API keys. An index that is merely unreadable does
+    // not suggest a rollback.
     private bool MayStartWithout(Shard shard, CorruptRecordException damage)
     {
         var hasDamagedIndex = shard.Damage.Any(found => found.Block is null);

@@ -2,13 +2,16 @@ namespace Synod.Runtime;
 
 /// <summary>The dependencies that the embedded runtime needs from its host.</summary>
 /// <param name="Acceptors">
-/// The acceptors, in the order of their numbers, each as a factory for a shard's acceptor; null for a lost one.
+/// For each acceptor, in the order of their numbers: a function that returns that acceptor for a given shard, or null if the acceptor is
+/// lost.
 /// </param>
 /// <param name="Index">The shards' index on disk.</param>
 /// <param name="Signer">The signer of checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The clock.</param>
-/// <param name="OriginPrefix">The prefix of all shards' origins (docs/reference/formats.md, "Checkpoint").</param>
+/// <param name="OriginPrefix">
+/// The prefix of all shards' origins, which are the names of their logs in checkpoints (docs/reference/formats.md, "Checkpoint").
+/// </param>
 public sealed record LocalPorts(
     IReadOnlyList<Func<ShardKey, IAcceptor>?> Acceptors,
     IShardIndex Index,
@@ -38,10 +41,12 @@ public sealed record LocalPorts(
     /// <summary>The dependencies for repairing damaged votes; null for a store without repair.</summary>
     public MendingPorts? Mending { get; init; }
 
-    /// <summary>Asks the read replicas; null for a store that has none.</summary>
+    /// <summary>
+    /// Asks the read replicas whether one of them was promoted and has replaced this store; null for a store without read replicas.
+    /// </summary>
     public IFollowerProbe? Followers { get; init; }
 
-    /// <summary>The witnesses; null for a service that has none.</summary>
+    /// <summary>The witnesses that cosign the service's checkpoints; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }
 
     /// <summary>The consortia that the store is a member of; null for a host that cannot be a member.</summary>

@@ -10,8 +10,10 @@ public sealed class ShardGauges : IDisposable
 
     /// <summary>Reports the shards' gauges until it is disposed of.</summary>
     /// <param name="led">The shards that this process leads now.</param>
-    /// <param name="followed">The shards that it follows.</param>
-    /// <param name="isDemoted">Whether it is a demoted silo now; null for a process that is not a silo.</param>
+    /// <param name="followed">The shards that this process follows as a standby.</param>
+    /// <param name="isDemoted">
+    /// Returns whether this silo is demoted now, and so may lead no shard; null for a process that is not a silo.
+    /// </param>
     public ShardGauges(Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed, Func<bool>? isDemoted = null)
     {
         if (isDemoted is not null)
@@ -55,8 +57,8 @@ public sealed class ShardGauges : IDisposable
     }
 
     /// <summary>
-    /// The source of the gauge for state memory. If null, it is taken from a shard that this process leads. A silo sets it, because a silo
-    /// may lead no shard.
+    /// Provides the value of the gauge for the memory that the shards' states use. If null, the value is taken from a shard that this
+    /// process leads. A silo sets this property, because it may lead no shard.
     /// </summary>
     internal StateMemory? Memory { get; init; }
 

@@ -3,8 +3,9 @@ using Synod.Consensus;
 namespace Synod.Runtime;
 
 /// <summary>
-/// The weekly check for lost alarms, timers and heads. A sleeping ledger whose row is lost would miss its timed work. So this check
-/// compares the rows with the list of ledgers and with the votes, and wakes each ledger that lacks a row. Waking writes the rows again.
+/// The weekly check for lost rows of sleeping ledgers: alarms and timers, which say when to wake a ledger, and heads, which record its
+/// newest block. A sleeping ledger whose row is lost would miss its timed work. So this check compares the rows with the list of ledgers
+/// and with the votes, and wakes each ledger that lacks a row. Waking writes the rows again.
 /// </summary>
 /// <param name="watch">Provides the stored rows, and collects the findings.</param>
 /// <param name="visitAsync">Wakes a ledger. It returns the reason for a failure, or null on success.</param>
@@ -28,7 +29,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
 
     private static bool IsCovered(SleepingHead? head, Timestamp? alarm)
     {
-        // A ledger without a stored head has never slept, so it must have an alarm that is due at once.
+        // A ledger stores its head (newest block) when it falls asleep. A ledger without one has never slept, so it must have an alarm that
+        // is due at once, which marks it as awake.
         if (head is null)
         {
             return alarm == default(Timestamp);
@@ -41,7 +43,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         head is not null && head.Due != default && await watch.Rows.HasTimerAsync(new TimeKey(head.Due, head.Ledger), stop);
 
     /// <summary>
-    /// True if a ledger may have blocks beyond its stored head, although no alarm marks it as awake. Backups would miss those blocks.
+    /// True if a ledger may have newer blocks than it recorded when it last fell asleep, although no alarm row marks it as awake. Backups
+    /// would miss those blocks.
     /// </summary>
     private async Task<bool> HasHiddenBlocksAsync(SleepingHead head, CancellationToken stop)
     {
@@ -50,8 +53,9 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         {
             if (!await set.IsUndecidedAsync(new Slot(head.Height + 1), stop))
             {
-                // Read the alarm first and the head second. A leader stores its alarm before it writes a block, and stores its new head
-                // before it deletes the alarm, so this order cannot miss both.
+                // Read the alarm (the row that marks the ledger as awake) first, and the stored head (its newest block) second. A leader
+                // stores its alarm before it writes a block, and stores its new head before it deletes the alarm. So a new block shows in
+                // at least one of the two reads.
                 return await watch.Rows.FindDueAsync(head.Ledger, stop) != default(Timestamp)
                     && (await watch.Rows.FindHeadAsync(head.Ledger, stop))?.Height == head.Height;
             }
@@ -63,14 +67,15 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
     /// <returns>A warning for the operator; null if nothing was lost.</returns>
     private async Task<string?> CheckAsync(LedgerName ledger, SleepingHead? listed, CancellationToken stop)
     {
-        // The page of heads may end before the page of ledgers does, so look up a missing head individually.
+        // The page of stored heads (newest blocks) may end before the page of ledgers does, so look up a missing head individually.
         listed ??= await watch.Rows.FindHeadAsync(ledger, stop);
         if (listed is not null && await HasHiddenBlocksAsync(listed, stop))
         {
             return await WakeAsync(ledger, listed, stop);
         }
 
-        // Check the timer before the alarm. A waking ledger stores its alarm before it deletes its timer, so this order cannot miss both.
+        // Check the timer (the row that wakes a sleeping ledger) before the alarm (the row that marks it as awake). A waking ledger stores
+        // its alarm before it deletes its timer, so this order cannot miss both.
         if (listed?.Due == Timestamp.Max || await HasTimerAsync(listed, stop))
         {
             return null;
@@ -82,8 +87,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
             return null;
         }
 
-        // Read the head again: the ledger may have done its timed work since the first read. It stores its new head before it changes its
-        // alarm.
+        // Read the ledger's stored head again, which says when its next timed work is due. The ledger may have done that work since the
+        // first read. It stores the new head before it changes the row that wakes it.
         var head = await watch.Rows.FindHeadAsync(ledger, stop);
         if (IsCovered(head, alarm) || await HasTimerAsync(head, stop))
         {
@@ -101,7 +106,8 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
             return $"The ledger '{ledger}' may have lost its alarm, so its timed work may be late. {failure}";
         }
 
-        // Not a loss: a head that version 1.5 stored does not say whether an alarm is needed. The waking has replaced that head.
+        // No row was lost. Version 1.5 stored a ledger's head (newest block) without saying whether the ledger has timed work, and so needs
+        // a row that wakes it. The waking has replaced that head.
         if (head?.Due == default(Timestamp))
         {
             return null;

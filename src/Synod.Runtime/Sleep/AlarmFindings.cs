@@ -4,8 +4,8 @@ using System.Text;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Collects the warnings about damaged or lost alarms, heads and progress records that this process has found in the last few minutes. Any
-/// thread may use it.
+/// Collects the warnings about damaged or lost rows that this process has found in the last few minutes. These are the rows for sleeping
+/// ledgers: their wake-up times, their newest blocks, and progress records. Any thread may use it.
 /// </summary>
 internal sealed class AlarmFindings(TimeProvider time)
 {
@@ -32,17 +32,19 @@ internal sealed class AlarmFindings(TimeProvider time)
         }
     }
 
-    /// <summary>An id (a short hash of the text) for each damaged row. A new id starts a <see cref="LedgerSweep"/>.</summary>
+    /// <summary>
+    /// An id (a short hash of the text) for each damaged row. A new id starts a <see cref="LedgerSweep"/>, which wakes every ledger once.
+    /// </summary>
     public string[] DamageIds => [.. ReadCurrent().Select(finding => finding.DamageId).OfType<string>()];
 
     /// <summary>
-    /// Records a damaged row. The row may have been the alarm of any ledger, so a <see cref="LedgerSweep"/> must wake them all.
+    /// Records a damaged row. The row may have held the wake-up time of any ledger, so a <see cref="LedgerSweep"/> must wake them all.
     /// </summary>
     public void AddDamage(string description) => Add(
         $"{description} A sweep wakes each ledger once, which restores its alarm.",
         Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(description)), 0, 4));
 
-    /// <summary>Records a lost row that the caller repairs itself, so that no sweep is needed.</summary>
+    /// <summary>Records a lost row that the caller repairs itself, so that there is no need to wake every ledger.</summary>
     public void AddLoss(string description) => Add(description, damageId: null);
 
     /// <summary>The findings that are new since the last call.</summary>
@@ -63,7 +65,8 @@ internal sealed class AlarmFindings(TimeProvider time)
             var current = ReadCurrent();
             if (!_findings.ContainsKey(text))
             {
-                // Losses and damage have separate limits, so that many losses cannot crowd out damage, which must start a sweep.
+                // Findings of lost rows and of damaged rows have separate limits. Otherwise many lost rows could crowd out a damaged one,
+                // which must cause every ledger to be woken.
                 if (current.Count(other => (other.DamageId is null) == (damageId is null)) >= MaxKept)
                 {
                     return;

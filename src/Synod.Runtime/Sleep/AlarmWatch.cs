@@ -15,8 +15,8 @@ public sealed class AlarmWatch
 
     private readonly ProcessClock _clock;
 
-    // The heads of ledgers that began to fall asleep here and have not stored them yet, each with the time when it was added. Even an old
-    // entry may be newer than the stored head, if the write has failed.
+    // The heads (newest blocks) that ledgers falling asleep in this process have not stored yet, each with the time when it was added. Even
+    // an old entry may be newer than the stored head, if the write has failed.
     private readonly ConcurrentDictionary<LedgerName, (LedShard Head, Timestamp Since)> _unstored = new();
     private readonly Lock _lock = new();
     private volatile IReadOnlyList<TimeKey> _due = [];
@@ -51,8 +51,8 @@ public sealed class AlarmWatch
     }
 
     /// <summary>
-    /// True once sleep is turned on, which requires that every process of the store is known to write alarms. Until then all ledgers stay
-    /// awake.
+    /// True once sleep is turned on, which requires that every process of the store is known to write alarms (the rows that get a ledger
+    /// woken after a crash). Until then all ledgers stay awake.
     /// </summary>
     public bool IsOn => _isOn;
 
@@ -63,11 +63,15 @@ public sealed class AlarmWatch
     public bool IsRefused { get => Volatile.Read(ref field); internal set => Volatile.Write(ref field, value); }
 
     /// <summary>
-    /// True if the store had no ledgers when this process started. It is reset once the store format has been raised for timers.
+    /// True if the store had no ledgers when this process started. It is reset once the store format has been raised to allow timers (rows
+    /// that wake a sleeping ledger for timed work).
     /// </summary>
     public bool IsStoreNew { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>The ledgers whose alarms were due at once at the last poll: they are awake, or their leader has gone.</summary>
+    /// <summary>
+    /// The ledgers that the store marked as awake at the last poll, by an alarm row that is due at once. Each is really awake, or its
+    /// leader has ended without falling asleep.
+    /// </summary>
     /// <remarks>
     /// In a large cluster, where one silo polls for all, it may lack the ledgers that this silo neither leads nor follows.
     /// </remarks>
@@ -79,7 +83,10 @@ public sealed class AlarmWatch
     /// <summary>How many ledgers had timed work at the last two polls that was due over a minute ago.</summary>
     public int Overdue { get; private set; }
 
-    /// <summary>For each ledger with an alarm that was due soon at the last poll, its earliest alarm. Timers are not included.</summary>
+    /// <summary>
+    /// The earliest alarm (a stored row that says when to wake a ledger) of each ledger that had one due soon at the last poll. Timers, the
+    /// other kind of wake-up row, are not included.
+    /// </summary>
     internal IReadOnlyList<TimeKey> Due => _due;
 
     internal IStoreAcceptors Store { get; }
@@ -96,11 +103,13 @@ public sealed class AlarmWatch
     internal Timestamp NewestBlock => _clock.NewestBlock;
 
     /// <summary>
-    /// The progress record of the <see cref="LedgerSweep"/>, as last read or written by this process; null if there never was a sweep.
+    /// The progress record of the <see cref="LedgerSweep"/> (which wakes every ledger once), as last read or written by this process; null
+    /// if there never was a sweep.
     /// </summary>
     internal SweepNote? Sweep { get => Volatile.Read(ref _sweep); set => Volatile.Write(ref _sweep, value); }
 
-    // Measured by the wall clock, because alarms are due at wall-clock times. A jump of the clock in either direction makes a poll due.
+    // True if the stored wake-up times (alarms) should be polled again. The interval is measured by the wall clock, because alarms are due
+    // at wall-clock times. A jump of the clock in either direction makes a poll due.
     internal bool IsPollDue
     {
         get
@@ -112,7 +121,7 @@ public sealed class AlarmWatch
         }
     }
 
-    /// <summary>True while a read replica or a subscription polls the heads, through any process.</summary>
+    /// <summary>True while a read replica or a subscription polls the ledgers' newest blocks, through any process.</summary>
     internal bool HasReaders
     {
         get
@@ -125,7 +134,7 @@ public sealed class AlarmWatch
     }
 
     /// <summary>
-    /// Returns the heads of the ledgers that are falling asleep in this process, or that have failed to store their heads.
+    /// Returns the heads (newest blocks) of the ledgers that are falling asleep in this process, or that have failed to store their heads.
     /// </summary>
     /// <remarks>As a side effect, it makes <see cref="HasReaders"/> true for the next ten seconds.</remarks>
     public IEnumerable<LedShard> ListUnstored()
@@ -143,14 +152,18 @@ public sealed class AlarmWatch
     /// </summary>
     public void NoteMove() => PollWithin(TimeSpan.Zero);
 
-    /// <summary>Reads the progress record of the sweep, and the alarms that are due soon.</summary>
+    /// <summary>
+    /// Reads the alarms (stored rows that say when to wake a ledger) that are due soon, and the progress of the sweep that wakes every
+    /// ledger once.
+    /// </summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
     public Task PollAsync(CancellationToken cancellationToken) => PollAsync(askAsync: null, cancellationToken);
 
     /// <summary>
-    /// Polls like the public overload, but first requests the alarms through <paramref name="askAsync"/> from the poller: the silo that
-    /// reads them for the whole cluster. The next poll is then at the full minute, so that all silos ask at the same time.
+    /// Polls like the public overload, but first requests the alarms (the ledgers' wake-up times) through <paramref name="askAsync"/> from
+    /// the poller: the silo that reads them for the whole cluster. The next poll is then at the full minute, so that all silos ask at the
+    /// same time.
     /// </summary>
     /// <returns>The poller's response; null if this process has read the alarms itself.</returns>
     internal async Task<AlarmShare?> PollAsync(Func<CancellationToken, Task<AlarmShare?>>? askAsync, CancellationToken cancellationToken)
@@ -183,8 +196,8 @@ public sealed class AlarmWatch
         _due = due;
         Polls++;
 
-        // A sweep record proves that sleep is safe: the first sweep began only after the store format was raised, which keeps older
-        // versions out.
+        // Sleep is safe if a sweep (a pass that wakes every ledger once) was ever recorded. The first sweep begins only after the store
+        // format was raised, which keeps older versions out.
         if (sweep is not null)
         {
             _isOn = true;
@@ -193,15 +206,17 @@ public sealed class AlarmWatch
         return share;
     }
 
-    /// <summary>Reloads the store's <see cref="AcceptorPlan"/>, so that the alarms are read from the current acceptors.</summary>
+    /// <summary>
+    /// Reloads the store's <see cref="AcceptorPlan"/>, so that the ledgers' wake-up rows are read from the current acceptors.
+    /// </summary>
     internal async Task RefreshPlanAsync(CancellationToken cancellationToken) =>
         await StoreHome.TryReadAsync(Store, Store.RefreshAsync, Time, cancellationToken);
 
-    /// <summary>Reads the alarms that are due soon, for all ledgers of the store.</summary>
+    /// <summary>Reads the alarms (stored rows that say when to wake a ledger) that are due soon, for all ledgers of the store.</summary>
     internal async Task<TimeKey[]> ReadDueAsync(CancellationToken cancellationToken) => Array.ConvertAll(
         await Rows.ReadDueAsync(Timestamp.From(Time.GetUtcNow() + ShardSleep.Lookahead), cancellationToken), alarm => alarm.Key);
 
-    /// <summary>Reads the progress record of the sweep; null if there is none, or it is damaged.</summary>
+    /// <summary>Reads the progress record of the sweep, which wakes every ledger once; null if there is none, or it is damaged.</summary>
     internal async Task<SweepNote?> ReadSweepAsync(CancellationToken cancellationToken)
     {
         var note = await Rows.ReadNoteAsync<SweepNote>(SweepNote.Name, cancellationToken);
@@ -214,7 +229,9 @@ public sealed class AlarmWatch
         return null;
     }
 
-    /// <summary>Turns sleep on. Call it once every process of the store is known to write alarms.</summary>
+    /// <summary>
+    /// Turns sleep on. Call it once every process of the store is known to write alarms (the rows that get a ledger woken after a crash).
+    /// </summary>
     internal void TurnOn()
     {
         _isOn = true;
@@ -233,12 +250,12 @@ public sealed class AlarmWatch
         }
     }
 
-    /// <summary>Remembers the head of a shard that is about to fall asleep, until it is stored.</summary>
+    /// <summary>Remembers the head (newest block) of a shard that is about to fall asleep, until that head is stored.</summary>
     internal void Remember(LedShard shard) => _unstored[shard.Key.Ledger] = (shard, Timestamp.From(Time.GetUtcNow()));
 
     /// <summary>
-    /// Removes the head that <see cref="Remember"/> has kept, because it is now stored, or because the ledger stays awake and may get newer
-    /// blocks.
+    /// Removes the head (newest block) that <see cref="Remember"/> has kept. Call it when the head is stored, or when the ledger stays
+    /// awake and so may get newer blocks.
     /// </summary>
     internal void Forget(LedgerName ledger) => _unstored.TryRemove(ledger, out _);
 }

@@ -10,8 +10,8 @@ namespace Synod.Runtime;
 internal sealed class BackupScope
 {
     /// <summary>
-    /// How often a backup reads the stored heads of all ledgers instead of only the change rows. That catches changes that were missed
-    /// because of a wrong clock or a lost change row.
+    /// How often a backup checks the newest block of every ledger. Other runs read only the change rows, which record the ledgers that got
+    /// blocks. The full check catches changes that were missed because of a wrong clock or a lost change row.
     /// </summary>
     public static readonly TimeSpan FullReadPeriod = TimeSpan.FromDays(7);
 
@@ -30,14 +30,14 @@ internal sealed class BackupScope
         }
     }
 
-    /// <summary>The scope in which every ledger is read, for a store that keeps no heads of sleeping ledgers.</summary>
+    /// <summary>The scope in which every ledger is read, for a store that does not record the newest blocks of sleeping ledgers.</summary>
     public static BackupScope All { get; } = new(null, []);
 
     /// <summary>True if the store's ledgers sleep, and the run leaves out those that have not changed.</summary>
     public bool UsesHeads => _awake is not null;
 
     /// <summary>
-    /// True if this run has read only the heads that changed since the last complete run, and not the heads of all ledgers.
+    /// True if this run has read only the heads (newest blocks) that changed since the last complete run, and not the heads of all ledgers.
     /// </summary>
     public bool UsesChanges { get; private init; }
 
@@ -50,8 +50,8 @@ internal sealed class BackupScope
     public IReadOnlyList<string> Damage { get; private init; } = [];
 
     /// <summary>
-    /// Determines the scope of a run from the change rows since the last run, or else from the stored heads of all ledgers. Call it before
-    /// the run reads any chain.
+    /// Determines which ledgers a run of a backup must read. It uses the change rows since the last run, which record the ledgers that got
+    /// blocks, or else the stored newest blocks of all ledgers. Call it before the run reads any chain.
     /// </summary>
     /// <param name="last">What the last complete run has saved; null if there was none.</param>
     /// <param name="time">The backup's clock.</param>
@@ -79,8 +79,8 @@ internal sealed class BackupScope
         }
         catch (Exception e) when (e is NoQuorumException or StoreException)
         {
-            // Read every ledger instead of failing. The rows are only derived from the votes, and a backup must still save what it can when
-            // just a minority of the acceptors responds.
+            // Read every ledger instead of failing. The rows that show which ledgers have changed are only derived from the votes, and a
+            // backup must still save what it can when just a minority of the acceptors responds.
             return AllAfter(damage, next: null);
         }
     }
@@ -105,7 +105,7 @@ internal sealed class BackupScope
         return !UsesChanges;
     }
 
-    /// <summary>True if the ledger's stored head is higher than <paramref name="height"/>.</summary>
+    /// <summary>True if the ledger had more than <paramref name="height"/> blocks when it last fell asleep.</summary>
     public bool HasGrown(LedgerName ledger, ulong height) => _heads.GetValueOrDefault(ledger)?.Height > height;
 
     private static BackupScope AllAfter(AlarmDamage damage, BackupMark? next) => new(null, []) { Next = next, Damage = damage.Take() };
@@ -117,16 +117,17 @@ internal sealed class BackupScope
     private static async Task<BackupScope> ReadAllHeadsAsync(
         IStoreAcceptors store, BackupMark mark, TimeProvider time, AlarmDamage damage, CancellationToken stop)
     {
-        // The stored heads can be trusted only after a sweep has woken every ledger. Before that, a ledger may have blocks beyond its
-        // stored head and no alarm.
+        // The stored heads (the ledgers' newest blocks) can be trusted only after a sweep has woken every ledger once. Before that, a
+        // ledger may have newer blocks, and no alarm row that marks it as awake.
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = damage.Add };
         if (await rows.ReadNoteAsync<SweepNote>(SweepNote.Name, stop) is not { } sweep || !sweep.IsValid() || !sweep.HasEnded())
         {
             return AllAfter(damage, next: null);
         }
 
-        // Read the alarms before the heads, because a leader stores its new head before it deletes its alarm. The newest change rows are
-        // read too: they reveal a ledger whose leader is replaced during the read.
+        // Read the alarms (which mark ledgers as awake) before the heads (their newest blocks), because a leader stores its new head before
+        // it deletes its alarm. Also read the newest change rows, which record that a ledger got blocks: they reveal a ledger whose leader
+        // is replaced during the read.
         var recent = await ReadChangesAsync(store, mark.Since, time, damage, stop);
         var awake = recent?.Awake ?? (await rows.ReadDueAsync(default, stop)).Select(alarm => alarm.Ledger).ToHashSet();
         awake = awake.Concat(sweep.Left.Select(name => LedgerName.Parse(name))).ToHashSet();
@@ -138,7 +139,7 @@ internal sealed class BackupScope
             page = page.Length < StoreAlarms.HeadsPerPage ? [] : await rows.ReadHeadsAsync(page[^1].Ledger, stop);
         }
 
-        // A damaged alarm or head could belong to any ledger, so in that case every ledger is read.
+        // A damaged row could belong to any ledger, so in that case every ledger is read.
         return rows.HasSkipped ? AllAfter(damage, mark) : new BackupScope(awake, heads) { Next = mark, Damage = damage.Take() };
     }
 }

@@ -2,20 +2,21 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Maintains the change rows, from which backups and read replicas learn which sleeping ledgers got new blocks (docs/internals/sleeping.md,
-/// "Change rows"). It raises the store format for timers and change rows, writes the <see cref="ChangesNote"/>, and deletes old change
-/// rows.
+/// "Change rows"). It raises the store format to allow change rows and timers (rows that wake a ledger for timed work), records in the
+/// <see cref="ChangesNote"/> since when the change rows are complete, and deletes old change rows.
 /// </summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="host">The service.</param>
 internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
 {
     /// <summary>
-    /// An existing store's format is raised for timers only when it has more ledgers than this. So a small service can still be rolled back
-    /// to an older version.
+    /// An existing store's format is raised to allow timers (rows that wake a sleeping ledger for timed work) only when the store has more
+    /// ledgers than this. So a small service can still be rolled back to an older version.
     /// </summary>
     public const int MaxLedgersWithoutTimers = 5_000;
 
-    // Change rows are kept a day longer than readers may look back, which allows for the readers' overlap and for clock differences.
+    // Change rows, which record that a ledger got blocks, are kept a day longer than readers may look back, which allows for the readers'
+    // safety margin and for clock differences.
     private static readonly TimeSpan KeptFor = ChangedLedgers.MaxAge + TimeSpan.FromDays(1);
     private static readonly TimeSpan PrunePeriod = TimeSpan.FromHours(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
@@ -24,16 +25,17 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
     private bool _isPruneUnfinished;
 
     /// <summary>
-    /// True if this process should delete the old change rows now. The ledger directory's leader does so each hour. After a failure it
-    /// retries each minute, even if it is no longer the leader.
+    /// True if this process should delete the old change rows (the records of which ledgers got blocks) now. The ledger directory's leader
+    /// does so each hour. After a failure it retries each minute, even if it is no longer the leader.
     /// </summary>
     public bool IsPruneDue => _isPruneUnfinished ? SincePrune >= RetryPause : SincePrune >= PrunePeriod && host.Leads(ShardKey.Directory);
 
     private TimeSpan SincePrune => (watch.Time.GetUtcNow() - _prunedAt).Duration();
 
     /// <summary>
-    /// Raises the store format for timers if that is due and possible. Once the store has that format, it makes sure that the
-    /// <see cref="ChangesNote"/> is valid for the current acceptors.
+    /// Raises the store format to allow timers (rows that wake a ledger for timed work), if that is due and possible. Once the store has
+    /// that format, it also keeps the <see cref="ChangesNote"/> valid for the current acceptors. That record says since when the store has
+    /// a complete list of the ledgers that got blocks.
     /// </summary>
     public async Task KeepAsync(CancellationToken stop)
     {
@@ -44,11 +46,13 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
 
         var note = await watch.Rows.ReadNoteAsync<ChangesNote>(ChangesNote.Name, stop);
 
-        // Read the acceptor set before the clock, so that the record's time is after the end of the change that led to this set.
+        // Read the current set of acceptors first, and the clock second. The time in the record is then later than the end of the change of
+        // acceptors that led to this set.
         var fresh = ChangesNote.For(watch.Store, from: 0);
         var now = watch.Time.GetUtcNow();
 
-        // Replace a record whose time is in the future. A wrong clock wrote it, and readers would not use the change rows until that time.
+        // The record says from which time the list of changed ledgers is complete. Replace it if that time is in the future: a wrong clock
+        // wrote it, and readers would not use the list until then.
         var isSound = note?.IsFor(watch.Store) == true && note.From <= Timestamp.From(now + ChangedLedgers.Overlap).Microseconds;
         if (!isSound && fresh.IsFor(watch.Store))
         {
@@ -59,7 +63,7 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         watch.IsStoreNew = false;
     }
 
-    /// <summary>Deletes the change rows that no reader asks for any more.</summary>
+    /// <summary>Deletes the change rows (the records of which ledgers got blocks) that are too old for any reader to ask for.</summary>
     public async Task PruneAsync(CancellationToken stop)
     {
         _prunedAt = watch.Time.GetUtcNow();
@@ -67,8 +71,9 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         var before = Timestamp.From(_prunedAt - KeptFor);
         while (await watch.Rows.DeleteChangesAsync(before, stop) > 0)
         {
-            // Advance the record's start time past the deleted rows. If this clock is days ahead, readers still need those rows, and the
-            // record then makes them read all heads instead.
+            // Record that the change rows, which list the ledgers that got blocks, are now complete only from the cutoff on. This matters
+            // if this clock is days ahead, so that readers still need the deleted rows. The record then makes them check every ledger
+            // instead.
             if (await watch.Rows.ReadNoteAsync<ChangesNote>(ChangesNote.Name, stop) is { } note && note.From < before.Microseconds)
             {
                 await watch.Rows.WriteNoteAsync(ChangesNote.Name, note with { From = before.Microseconds }, stop);
@@ -78,7 +83,10 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         _isPruneUnfinished = false;
     }
 
-    /// <returns>True if the store has the format for timers, and no running process is too old for that format.</returns>
+    /// <returns>
+    /// True if the store has the format that allows timers (rows that wake a ledger for timed work), and no running process is too old for
+    /// that format.
+    /// </returns>
     private async Task<bool> TryRaiseFormatAsync(CancellationToken stop)
     {
         if (host.Format is not { } gate)
@@ -99,8 +107,8 @@ internal sealed class ChangeKeeper(AlarmWatch watch, SleepHost host)
         }
         catch (UpgradeIncompleteException)
         {
-            // A process of an older version is running, and may let ledgers sleep without writing change rows. Until it is gone, leaders
-            // store an alarm with a due time instead of a timer.
+            // A process of an older version is running, and may let ledgers sleep without recording that they got blocks. Until it is gone,
+            // leaders store a ledger's wake-up time in the older way: in its alarm row, instead of a timer row.
             if (ledgers > 0)
             {
                 watch.IsStoreNew = false;

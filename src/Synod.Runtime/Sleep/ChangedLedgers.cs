@@ -5,10 +5,10 @@ namespace Synod.Runtime;
 /// directory, ledgers of several shards or consortium ledgers. It may include deleted ledgers.
 /// </summary>
 /// <param name="Awake">
-/// The ledgers that have a leader, or whose leader ended without falling asleep. Their stored heads may be outdated, so the caller must
-/// read their chains.
+/// The ledgers that have a leader, or whose leader ended without falling asleep. The newest blocks that they recorded at their last sleep
+/// may be outdated, so the caller must read their chains.
 /// </param>
-/// <param name="Heads">The newest head of each ledger that has changed, sorted by name. It may include awake ledgers.</param>
+/// <param name="Heads">The head (newest block) of each ledger that has changed, sorted by name. It may include awake ledgers.</param>
 public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyList<SleepingHead> Heads)
 {
     /// <summary>
@@ -22,15 +22,15 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
     /// <summary>Finds each ledger with a block that was chosen after a time, and before this call.</summary>
     /// <param name="store">The acceptors. They are only read.</param>
     /// <param name="since">
-    /// The time by the reader's clock just before its last complete read, which must have been in the same timeline.
+    /// The time by the reader's clock just before its last complete read, after which there must have been no recovery with data loss.
     /// </param>
     /// <param name="overlap">By how much the clocks may differ.</param>
     /// <param name="time">The reader's clock.</param>
     /// <param name="onDamage">Gets a description of each damaged row.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>
-    /// Null if the change rows do not go back to <paramref name="since"/>, or one of them is damaged. The caller must then check every
-    /// ledger.
+    /// Null if the change rows (the records of which ledgers got blocks) do not go back to <paramref name="since"/>, or one of them is
+    /// damaged. The caller must then check every ledger.
     /// </returns>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     /// <exception cref="StoreException">The plan of the acceptors cannot be read.</exception>
@@ -43,8 +43,8 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
             return null;
         }
 
-        // Read the alarms first and the change rows second. A leader deletes its alarm only after a majority has its change row, so this
-        // order cannot miss both.
+        // Read the alarms (which mark ledgers as awake) first, and the change rows (which record that a ledger got blocks) second. A leader
+        // deletes its alarm only after a majority has its change row, so this order cannot miss both.
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time) { OnDamage = onDamage };
         var armed = await rows.ReadDueAsync(default, cancellationToken);
         return await ReadAfterAsync(store, rows, since, overlap, bindingSet: null, time, cancellationToken) is { } heads
@@ -53,8 +53,9 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
     }
 
     /// <summary>
-    /// Like <see cref="ReadAsync"/>, but returns only the <see cref="Heads"/>, for a caller that has already asked the leaders about the
-    /// awake ledgers. Null if the change rows do not go back far enough, or one is damaged.
+    /// Returns the newest blocks (<see cref="Heads"/>) of the changed ledgers like <see cref="ReadAsync"/>, but not which ledgers are
+    /// awake. It is for a caller that has already asked the leaders about those. Null if the records of changes do not go back far enough,
+    /// or one is damaged.
     /// </summary>
     /// <remarks>
     /// It also works during a change of the acceptors that reached <see cref="ChangeStage.Binding"/> before the call, because each read
@@ -99,7 +100,10 @@ public sealed record ChangedLedgers(IReadOnlySet<LedgerName> Awake, IReadOnlyLis
         return isCovered ? heads : null;
     }
 
-    /// <summary>Returns the newest head of each ledger in the change rows from a time on; null if a damaged row was skipped.</summary>
+    /// <summary>
+    /// Returns the newest block of each ledger that the change rows (the records of which ledgers got blocks) list from a time on; null if
+    /// a damaged row was skipped.
+    /// </summary>
     internal static async Task<SleepingHead[]?> ReadHeadsAsync(StoreAlarms rows, Timestamp from, CancellationToken cancellationToken)
     {
         var heads = new SortedDictionary<string, SleepingHead>(StringComparer.Ordinal);

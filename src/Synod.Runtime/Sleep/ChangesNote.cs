@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Synod.Runtime;
 
 /// <summary>
-/// A stored record that says since when the change rows are complete. Readers must not rely on the rows for any earlier time
-/// (docs/reference/formats.md, "Alarms").
+/// A stored record that says since when the change rows, which list the ledgers that got blocks, are complete. Readers must not rely on the
+/// rows for any earlier time (docs/reference/formats.md, "Alarms").
 /// </summary>
 /// <param name="Store">
 /// The store's id in hex. After a restore, the table may still contain the record of another store, which is then ignored.
@@ -21,14 +21,16 @@ internal sealed record ChangesNote(string Store, int Set, long From)
     public static ChangesNote For(IStoreAcceptors store, long from) => new(IdOf(store), store.Plan.Set, from);
 
     /// <summary>
-    /// True if this record belongs to the store, and all leaders write their change rows to the acceptor set that it names.
+    /// True if this record belongs to the store, and all leaders write their change rows (which list the ledgers that got blocks) to the
+    /// set of acceptors that this record names.
     /// </summary>
     public bool IsFor(IStoreAcceptors store) =>
         Store == IdOf(store) && store.Plan is { Stage: not ChangeStage.Binding } plan && plan.Set == Set;
 
     /// <summary>
-    /// Like <see cref="IsFor"/>, but also true while a change away from this record's acceptor set is in <see cref="ChangeStage.Binding"/>.
-    /// Some leaders then already write their change rows to the new set.
+    /// True if this record belongs to the store, and names its current set of acceptors. Unlike <see cref="IsFor"/>, it stays true while
+    /// that set is being replaced (<see cref="ChangeStage.Binding"/>), when some leaders already record their ledgers' changes on the new
+    /// set.
     /// </summary>
     public bool IsForBaseOf(IStoreAcceptors store) => Store == IdOf(store) && store.Plan.Set == Set;
 

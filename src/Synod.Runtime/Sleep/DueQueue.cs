@@ -1,44 +1,48 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The queue of ledgers that this process must wake, ordered by due time (docs/internals/sleeping.md, "Wakings"). A million timers may fall
-/// due at once, and must neither fill the memory nor delay newer work. So the queue buffers only the oldest and the newest due timers,
-/// hands them out alternately, and tells <see cref="TimerPoll"/> which to read next. Any thread may use it, but reads of timers must not
-/// overlap.
+/// The queue of ledgers that this process must wake, ordered by due time (docs/internals/sleeping.md, "Wakings"). A million timers (stored
+/// rows that wake a ledger for timed work) may fall due at once, and must neither fill the memory nor delay newer work. So the queue
+/// buffers only the oldest and the newest due timers, hands them out alternately, and tells <see cref="TimerPoll"/> which to read next. Any
+/// thread may use it, but reads of timers must not overlap.
 /// </summary>
 internal sealed class DueQueue
 {
     private const int MinBuffered = StoreAlarms.RowsPerPage;
 
-    // After each poll, the timers of this most recent period are read again. It is longer than the time between two polls.
+    // After each poll, the timers (stored wake-up times) that fell due within this period are read again. The period is longer than the
+    // time between two polls.
     private static readonly TimeSpan RereadPeriod = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. _alarms has the alarms of the last poll, _oldest and _newest the buffered timers, and _running the keys that
-    // workers have taken.
+    // All guarded by _lock. Alarms and timers are the two kinds of stored rows that say when to wake a ledger. _alarms has the alarms of
+    // the last poll, _oldest and _newest the buffered timers, and _running those of both kinds that workers have taken.
     private readonly SortedSet<TimeKey> _alarms = new(TimeKey.Order);
     private readonly SortedSet<TimeKey> _oldest = new(TimeKey.Order);
     private readonly SortedSet<TimeKey> _newest = new(TimeKey.Order);
     private readonly List<TimeKey> _running = [];
 
-    // The keys that were running at any moment since the latest read of timers began. That read may still return their rows, which must not
-    // be queued again.
+    // The wake-ups that a worker was serving at any moment since the latest read of the stored timers began. That read may still return
+    // their rows, which must not be queued again.
     private readonly HashSet<TimeKey> _served = [];
 
-    // The position at which the scan of all timers, oldest first, continues; null once the scan has reached the end.
+    // The position at which the scan of all timers (stored wake-up times), oldest first, continues; null once the scan has reached the end.
     private TimeKey? _cursor;
     private Timestamp _newestReadUpTo;
     private bool _isPassDue;
     private bool _isRereadDue;
     private bool _takesNewest;
 
-    /// <summary>The most keys that may be taken and not yet ended, which is the number of concurrent wakings.</summary>
+    /// <summary>The most ledgers that are woken at once: how many wake-ups may be taken from the queue and not yet ended.</summary>
     public int Limit { get; set; } = SleepKeeper.WakingsAtOnce;
 
     private SortedSet<TimeKey>[] Lanes => [_alarms, _oldest, _newest];
 
-    /// <summary>Replaces the queued alarms with those of a new poll, and requests a new scan of the timers.</summary>
+    /// <summary>
+    /// Replaces the queued alarms with those of a new poll, and requests a new scan of the timers. Both are stored rows that say when to
+    /// wake a ledger.
+    /// </summary>
     public void Renew(IEnumerable<TimeKey> alarms)
     {
         lock (_lock)
@@ -50,14 +54,16 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Starts a read of the oldest timers. Pass its result to <see cref="AddOldest"/>.</summary>
+    /// <summary>
+    /// Starts a read of the oldest timers (stored rows that wake a ledger for timed work). Pass its result to <see cref="AddOldest"/>.
+    /// </summary>
     /// <returns>The key after which to read; null if no read is needed.</returns>
     public TimeKey? BeginOldest(Timestamp now)
     {
         lock (_lock)
         {
-            // Do not restart the scan while it is still working through overdue timers. Otherwise ledgers that keep failing at the start
-            // could prevent it from ever reaching the others.
+            // Do not restart the scan while it is still working through overdue wake-ups. Otherwise ledgers that keep failing at the start
+            // of the scan could prevent it from ever reaching the others.
             if (_isPassDue && !IsBehind(now))
             {
                 _isPassDue = false;
@@ -77,8 +83,8 @@ internal sealed class DueQueue
     }
 
     /// <summary>
-    /// Adds this process's timers from a page of the oldest timers. <paramref name="next"/> is the key after which the next page begins, or
-    /// null at the end.
+    /// Queues the timers (stored wake-up times) that this process must serve, from a page of the oldest ones. <paramref name="next"/> is
+    /// the key after which the next page begins, or null at the end.
     /// </summary>
     public void AddOldest(IEnumerable<TimeKey> timers, TimeKey? next)
     {
@@ -90,8 +96,8 @@ internal sealed class DueQueue
     }
 
     /// <summary>
-    /// Starts a read of the newest due timers, so that they need not wait behind a backlog of older ones. Pass its result to
-    /// <see cref="AddNewest"/>.
+    /// Starts a read of the newest due timers (stored wake-up times), so that they need not wait behind a backlog of older ones. Pass its
+    /// result to <see cref="AddNewest"/>.
     /// </summary>
     /// <returns>The time after which to read; null if there is no backlog, or nothing is due beyond it.</returns>
     public Timestamp? BeginNewest(Timestamp now)
@@ -101,8 +107,8 @@ internal sealed class DueQueue
             BeginRead();
             if (_isRereadDue)
             {
-                // Read the recent timers again. Since the last read, a timer's ledger may have moved to this process, or its waking may
-                // have failed. Such a timer must not wait for the scan of the backlog.
+                // Read the recent timers (stored wake-up times) again. Since the last read, a timer's ledger may have moved to this
+                // process, or its waking may have failed. Such a timer must not wait for the scan of the backlog.
                 _isRereadDue = false;
                 var recent = Timestamp.From(now.ToDateTimeOffset() - RereadPeriod);
                 if (recent < _newestReadUpTo)
@@ -122,8 +128,8 @@ internal sealed class DueQueue
     }
 
     /// <summary>
-    /// Adds timers from a read that covered the times up to <paramref name="upTo"/>. Only the newest are kept. The scan from the oldest
-    /// timers reaches the others later.
+    /// Queues the timers (stored wake-up times) from a read that covered the times up to <paramref name="upTo"/>. Only the newest are kept.
+    /// The scan from the oldest timers reaches the others later.
     /// </summary>
     public void AddNewest(IEnumerable<TimeKey> timers, Timestamp upTo)
     {
@@ -140,10 +146,10 @@ internal sealed class DueQueue
     }
 
     /// <summary>
-    /// Hands a due key to a worker, which must call <see cref="End"/> afterwards. Alarms that are due at once come first. Otherwise it
-    /// alternates between the oldest and the newest due key.
+    /// Hands a due wake-up to a worker, which must call <see cref="End"/> afterwards. Alarms that are due at once come first: their ledgers
+    /// should be awake already. Otherwise it alternates between the oldest and the newest due wake-up.
     /// </summary>
-    /// <returns>Null if no key is due, or <see cref="Limit"/> keys are already being served.</returns>
+    /// <returns>Null if no wake-up is due, or <see cref="Limit"/> wake-ups are already being served.</returns>
     public TimeKey? Take(Timestamp now)
     {
         lock (_lock)
@@ -172,7 +178,7 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>Marks a key from <see cref="Take"/> as finished, so that another key can be taken.</summary>
+    /// <summary>Marks a wake-up from <see cref="Take"/> as finished, so that another can be taken.</summary>
     public void End(TimeKey key)
     {
         lock (_lock)
@@ -182,7 +188,7 @@ internal sealed class DueQueue
         }
     }
 
-    /// <summary>True if a worker is serving an alarm or timer of this ledger now.</summary>
+    /// <summary>True if a worker is handling a due wake-up of this ledger now.</summary>
     public bool IsRunning(LedgerName ledger)
     {
         lock (_lock)

@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Runs the workers that wake the ledgers whose alarms or timers in a <see cref="DueQueue"/> are due. Any thread may use it.
+/// Runs the workers that wake sleeping ledgers when their wake-up times in a <see cref="DueQueue"/> are due. Any thread may use it.
 /// </summary>
-/// <param name="queue">Has the keys, and limits how many are served at once.</param>
+/// <param name="queue">Has the wake-ups, and limits how many are served at once.</param>
 /// <param name="time">The ledgers' clock.</param>
 /// <param name="serveAsync">
 /// Wakes a ledger, and lets it sleep again. It returns the reason for a failure, or null on success, and never throws.
@@ -18,7 +18,9 @@ internal sealed class DueWakings(DueQueue queue, TimeProvider time, Func<TimeKey
 
     private Timestamp Now => Timestamp.From(time.GetUtcNow());
 
-    /// <summary>Starts a worker for each due key, up to the queue's limit. A worker keeps taking keys until none is due.</summary>
+    /// <summary>
+    /// Starts a worker for each due wake-up of a ledger, up to the queue's limit. A worker keeps taking wake-ups until none is due.
+    /// </summary>
     public void Start(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested && queue.Take(Now) is { } key)

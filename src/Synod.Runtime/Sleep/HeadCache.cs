@@ -1,13 +1,14 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Caches the heads (newest blocks) of all ledgers, for readers that ask for changes from before the oldest usable change row. Such readers
-/// ask each second, so they share one read of all stored heads. The more heads there are, the longer a read is reused. A result carries the
-/// time of the cached read, so a reader that next asks for changes since that time misses nothing.
+/// Caches the heads (newest blocks) of all ledgers, for readers that ask for changes from further back than the store's records of changes
+/// reach. Such readers ask each second, so they share one read of all stored heads. The more heads there are, the longer a read is reused.
+/// A result carries the time of the cached read, so a reader that next asks for changes since that time misses nothing.
 /// </summary>
 internal sealed class HeadCache
 {
-    // The cache is kept long enough to average at most this many rows a second: a tenth of what one partition of Azure tables can serve.
+    // A read of all ledgers' newest blocks is reused for so long that, on average, at most this many rows a second are read. That is a
+    // tenth of what one partition of Azure tables can serve.
     private const double RowsPerSecond = 200;
     private const double MaxSeconds = 300;
 
@@ -17,7 +18,8 @@ internal sealed class HeadCache
     private Task<Copy>? _copy;
 
     /// <summary>
-    /// Returns the cached heads of all ledgers, updated with the newer heads that awake shards have reported since the cached read.
+    /// Returns the cached heads (newest blocks) of all ledgers, updated with the newer heads that awake shards have reported since the
+    /// cached read.
     /// </summary>
     /// <param name="recent">The awake shards.</param>
     /// <param name="readAllAsync">Reads all heads anew.</param>

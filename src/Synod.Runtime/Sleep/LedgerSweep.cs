@@ -1,9 +1,10 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Runs the sweep, which wakes every ledger once (docs/internals/sleeping.md, "The sweep"). After alarms are lost, or the store gets a new
-/// timeline or signing key, a sleeping ledger may have work that no alarm or timer announces. Waking the ledger writes its rows again.
-/// Between sweeps, this class runs the weekly <see cref="AlarmCheck"/>. Only the leader of the ledger directory takes these steps.
+/// Runs the sweep, which wakes every ledger once (docs/internals/sleeping.md, "The sweep"). Stored rows (alarms and timers) say when a
+/// sleeping ledger must be woken. After such rows are lost, after a recovery with data loss, or with a new signing key, a ledger may have
+/// work that no row announces. Waking the ledger writes its rows again. Between sweeps, this class runs the weekly
+/// <see cref="AlarmCheck"/>. Only the leader of the ledger directory takes these steps.
 /// </summary>
 /// <param name="watch">Provides the sweep's progress record.</param>
 /// <param name="directory">The list of ledgers.</param>
@@ -13,14 +14,15 @@ internal sealed class LedgerSweep(
 {
     private const int LedgersPerSecond = 200;
 
-    // Keeps the progress record far below the size limit of Azure tables.
+    // The most ids of damaged rows that the progress record lists. This keeps the record far below the size limit of Azure tables.
     private const int MaxDamageIds = 700;
 
     private static readonly TimeSpan CheckPeriod = TimeSpan.FromDays(7);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(5);
 
-    // The progress record is rewritten when its NewestBlock is this far behind. After a restart, the clock is checked against that time.
+    // The progress record has the time of the newest block of any ledger, against which a restarted process checks its clock. The record is
+    // rewritten when that time is this far behind.
     private static readonly TimeSpan NewestBlockMaxLag = TimeSpan.FromHours(1);
 
     private readonly AlarmCheck _check = new(watch, visitAsync);
@@ -29,21 +31,23 @@ internal sealed class LedgerSweep(
     // of the acceptors, because a change that version 1.7 carries out does not copy it.
     private (int Set, SweepNote Note)? _written;
 
-    // For detecting a stall: the position of the sweep that another process runs, and when this process first saw that position. Null if no
-    // sweep is due.
+    // For detecting a stall: how far another process has got with the sweep that wakes every ledger, and when this process first saw that
+    // position. Null if no sweep is due.
     private (string? After, long Since)? _seen;
 
-    // True if the failed ledgers were just retried. Once only failed ledgers are left, their retries alternate with steps of the weekly
-    // check.
+    // True if the ledgers that had failed to wake were just retried. Once only such ledgers are left, their retries alternate with steps of
+    // the weekly check for lost rows.
     private bool _hasRetried;
 
     // How far VisitAheadAsync has got: the last ledger that it woke while the progress record had no room for more failed ledgers.
     private (SweepNote Note, string After)? _ahead;
 
-    /// <summary>Why the sweep could not wake some ledgers; null if none has failed.</summary>
+    /// <summary>Why the sweep, which wakes every ledger once, could not wake some ledgers; null if none has failed.</summary>
     public string? Trouble { get; private set; }
 
-    /// <summary>Takes the next step of the sweep or of the weekly check, which handles one page of ledgers.</summary>
+    /// <summary>
+    /// Handles the next page of ledgers, either for the sweep that wakes every ledger once, or for the weekly check for lost rows.
+    /// </summary>
     /// <param name="signer">The key and the origin that sign the directory now.</param>
     /// <param name="stop">Ends it at any point.</param>
     /// <returns>The time from the start of this step until the next step is due; null if there is nothing more to do now.</returns>
@@ -68,7 +72,7 @@ internal sealed class LedgerSweep(
             return pause ?? TimeSpan.Zero;
         }
 
-        // Write a new sweep's progress record before waking any ledger. Its existence lets other processes start without opening all
+        // Save the progress record before waking any ledger. Once such a record exists, other processes can start without opening all
         // ledgers.
         if (ReferenceEquals(note, fresh))
         {
@@ -105,7 +109,8 @@ internal sealed class LedgerSweep(
     }
 
     /// <summary>
-    /// Starts a new sweep if this process has found a damaged row that was not known when the last sweep began. Any process may call it.
+    /// Starts a new sweep, which wakes every ledger once, if this process has found a damaged row that was not known when the last sweep
+    /// began. Any process may call it.
     /// </summary>
     /// <remarks>It does nothing while a sweep is running. Otherwise widespread damage would restart the sweep again and again.</remarks>
     public async Task RestartForDamageAsync(CancellationToken stop)
@@ -117,8 +122,8 @@ internal sealed class LedgerSweep(
     }
 
     /// <summary>
-    /// Returns a warning if a sweep is due but has not advanced for five minutes; otherwise null. Call it when this process is not running
-    /// the sweep itself.
+    /// Returns a warning if a sweep (a pass that wakes every ledger once) is due but has not advanced for five minutes; otherwise null.
+    /// Call it when this process is not running the sweep itself.
     /// </summary>
     public string? FindStall(ShardSigner? signer, TimeProvider time)
     {
@@ -149,8 +154,8 @@ internal sealed class LedgerSweep(
     };
 
     /// <summary>
-    /// Does the work between sweeps: rewrites the progress record if it is outdated, and checks the next page of ledgers if the weekly
-    /// check is due.
+    /// Does the work while no sweep (a pass that wakes every ledger once) is running: rewrites the progress record if it is outdated, and
+    /// checks the next page of ledgers if the weekly check for lost rows is due.
     /// </summary>
     private async Task<TimeSpan?> StepBetweenSweepsAsync(SweepNote note, int set, CancellationToken stop)
     {
@@ -228,8 +233,9 @@ internal sealed class LedgerSweep(
     /// </summary>
     private async Task AdvanceAsync(SweepNote from, SweepNote to, int set, CancellationToken stop)
     {
-        // Do not simply rewrite a record that has vanished: the alarms of the swept ledgers have vanished with it, so a new sweep must
-        // begin. The exception is a change of the acceptors that did not copy the record.
+        // If the progress record has vanished, do not simply rewrite it. The wake-up rows of the ledgers visited so far have vanished with
+        // it, so all ledgers must be woken again. The exception is a record that is missing only because a change of the acceptors did not
+        // copy it.
         var stored = await watch.ReadSweepAsync(stop);
         var isForNewAcceptors = stored is null && _written is { } written && written.Set != set;
         if (isForNewAcceptors || stored?.IsAt(from) == true)

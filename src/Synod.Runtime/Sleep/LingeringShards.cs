@@ -1,8 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// The shards that stay awake for a moment after their timed work. A read replica sees the new head a second or two later, and its request
-/// for the block would wake the ledger again. Any thread may use it.
+/// The shards that stay awake for a moment after their timed work. A read replica learns of the resulting block a second or two later, and
+/// its request for that block would otherwise wake the ledger again. Any thread may use it.
 /// </summary>
 internal sealed class LingeringShards(TimeProvider time)
 {

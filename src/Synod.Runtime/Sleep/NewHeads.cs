@@ -2,27 +2,28 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Caches the heads (newest blocks) from the last <see cref="Window"/>, for readers that poll for changes. Consecutive polls cover nearly
-/// the same period, and all change rows are in one storage partition. So each poll reads only the rows that were written since the previous
-/// poll. Any thread may use it.
+/// the same period, and all change rows (the records of which ledgers got blocks) are in one storage partition. So each poll reads only the
+/// rows that were written since the previous poll. Any thread may use it.
 /// </summary>
 internal sealed class NewHeads
 {
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How much earlier a change row's time may be than the time of its block. The row's time comes from the leader's clock, which may be a
-    /// little behind ledger time.
+    /// A change row records that a ledger got a block. This is how much earlier the row's time may be than the block's time. The row's time
+    /// comes from the leader's clock, which may be a little behind ledger time.
     /// </summary>
     public static readonly TimeSpan BlockAheadOfRow = TimeSpan.FromSeconds(5);
 
-    // Consecutive reads overlap by this much, to allow for differences between the leaders' clocks. A slowly written row needs no overlap:
-    // its leader reports the head until the row is stored, and that head is cached here.
+    // Consecutive reads of the rows that record new blocks overlap by this much, because the leaders' clocks may differ. The overlap need
+    // not cover a slow write of a row: until the row is stored, the leader itself reports the block, and that report is cached here.
     private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(2);
 
     private volatile Copy? _last;
 
     /// <summary>
-    /// Returns the heads of the awake and sleeping ledgers that got a block after a time; null if the change rows do not go back that far.
+    /// Returns the heads (newest blocks) of the awake and sleeping ledgers that got a block after a time; null if the stored records of
+    /// changes do not go back that far.
     /// </summary>
     /// <param name="recent">The heads of the awake shards. Callers that pass the same instance share one read.</param>
     /// <param name="since">A time within the last <see cref="Window"/>. The result may also contain earlier heads.</param>

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Lets the poller (the silo that reads the timers for the whole cluster) ask other silos to wake their ledgers. It limits how many workers
-/// wait for one slow silo, so that a silo that hangs does not delay the timers of the others.
+/// Lets the poller (the silo that reads the ledgers' wake-up times for the whole cluster) ask other silos to wake their ledgers. It limits
+/// how many workers wait for one slow silo, so that a silo that hangs does not delay the ledgers of the others.
 /// </summary>
 internal sealed class RemoteWakings(ISleepPeers peers)
 {

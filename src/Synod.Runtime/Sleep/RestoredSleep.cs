@@ -1,9 +1,9 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Writes the heads and timers of a restored store's ledgers as if those had fallen asleep, so that their timed work need not wait for the
-/// <see cref="LedgerSweep"/>. No process may be using the store yet. It writes nothing if the store keeps no alarms, or if its format still
-/// allows versions that do not know alarms.
+/// Writes the rows that a restored store's ledgers would have written on falling asleep: each one's head (newest block) and timer (wake-up
+/// time). Their timed work then need not wait for the <see cref="LedgerSweep"/>, which wakes every ledger. No process may be using the
+/// store yet. It writes nothing if the store has no table for such rows, or if its format still allows versions that do not know sleep.
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="format">The format that the store gets.</param>
@@ -13,13 +13,14 @@ internal sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvi
     private readonly StoreAlarms _rows = new(store, StoreAlarms.ListTimeout, time) { Requests = new WorkCount() };
 
     /// <summary>
-    /// True to write no alarms with due times if the store format is too old for timers. Timed work then waits for the sweep.
+    /// True to store no wake-up times if the store format is too old for timer rows, instead of storing them in alarm rows. Timed work then
+    /// waits for the sweep that wakes every ledger once.
     /// </summary>
     public bool SkipsDatedAlarms { get; init; }
 
     private bool IsPossible => store.KeepsAlarms && format >= StoreFormats.WithSleeping;
 
-    /// <summary>Writes the head and the timer of a ledger of one shard. Calls may overlap.</summary>
+    /// <summary>Writes the head (newest block) and the timer (wake-up time) of a ledger of one shard. Calls may overlap.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task AddAsync(SleepingHead head, CancellationToken cancellationToken)
     {
@@ -34,7 +35,8 @@ internal sealed class RestoredSleep(IStoreAcceptors store, int format, TimeProvi
     }
 
     /// <summary>
-    /// Finishes the restore: writes a progress record that makes a new sweep begin, and waits for the writes to the slower acceptors.
+    /// Finishes the restore: writes a progress record that makes the service wake every ledger once, and waits for the writes to the slower
+    /// acceptors.
     /// </summary>
     /// <param name="newestBlock">The time of the newest block of any ledger.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

@@ -20,9 +20,9 @@ internal sealed record SleepHost(
     /// <summary>Finds an awake shard that this process leads.</summary>
     public Func<ShardKey, Shard?> FindLed { get; init; } = _ => null;
 
-    /// <summary>Raises the store's format for timers; null if the service cannot.</summary>
+    /// <summary>Raises the store's format to allow timers (rows that wake a ledger for timed work); null if the service cannot.</summary>
     public FormatGate? Format { get; init; }
 
-    /// <summary>The other silos; null for a server.</summary>
+    /// <summary>The calls to the other silos of the cluster; null for a single server.</summary>
     public ISleepPeers? Peers { get; init; }
 }

@@ -3,32 +3,33 @@ using System.Collections.Concurrent;
 namespace Synod.Runtime;
 
 /// <content>
-/// In a large cluster one silo, the poller, reads the alarms and timers for all. A silo that gets no response from the poller reads them
-/// itself, as every silo does in a small cluster.
+/// In a large cluster one silo, the poller, reads the ledgers' stored wake-up times (alarms and timers) for all. A silo that gets no
+/// response from the poller reads them itself, as every silo does in a small cluster.
 /// </content>
 internal sealed partial class SleepKeeper
 {
     /// <summary>
-    /// How many ledgers the poller wakes at once in the whole cluster. The limit is cluster-wide because all their alarms are in one
-    /// storage partition.
+    /// How many ledgers of the whole cluster are woken at once, if one silo (the poller) reads the wake-up times for all. The limit is
+    /// cluster-wide because the rows that waking ledgers write are in one storage partition.
     /// </summary>
     public const int WakingsOfPoller = 64;
 
-    // How long the poller collects requests before it reads the alarms once for all of them. Silos send their requests within about a
-    // second after the full minute.
+    // One silo reads the ledgers' wake-up times for the whole cluster. It collects the other silos' requests for this long, and then reads
+    // once for all of them. Silos send their requests within about a second after the full minute.
     private static readonly TimeSpan Gathering = TimeSpan.FromSeconds(1.5);
 
-    // A request to the poller is retried only if it failed within this time. Two long waits would outlast the two minutes for which timers
-    // are read ahead.
+    // A request to the poller (the silo that reads the ledgers' wake-up times for all) is retried only if it failed within this time.
+    // Wake-up times are read only two minutes ahead, and two long waits would take longer than that.
     private static readonly TimeSpan MaxWaitBeforeRetry = TimeSpan.FromSeconds(15);
 
     private readonly ConcurrentDictionary<LedgerName, bool> _servedForPoller = new();
     private readonly Lock _lock = new();
 
-    // The next read of the alarms, which has not begun yet, so that new requests can still share it. Guarded by _lock.
+    // The next read of the ledgers' wake-up times, which has not begun yet, so that new requests can still share it. Guarded by _lock.
     private Task<AlarmShare?>? _gathered;
 
-    // The poller's response to this silo's last poll; null if this silo read the alarms itself, or was the poller.
+    // The last response from the poller, the silo that reads the alarms (the ledgers' wake-up times) for all; null if this silo read the
+    // alarms itself, or was the poller.
     private volatile AlarmShare? _pollerResponse;
     private volatile bool _hasPollFailed;
     private volatile bool _haveTimersFailed;
@@ -64,8 +65,8 @@ internal sealed partial class SleepKeeper
         await Task.Delay(Gathering, _time, CancellationToken.None);
         lock (_lock)
         {
-            // Requests from now on need a new read. This read could give them an outdated alarm, which would wake a ledger that has since
-            // fallen asleep.
+            // Requests from now on need a new read. This read could give them an outdated wake-up row, which would wake a ledger that has
+            // since fallen asleep.
             _gathered = null;
         }
 
@@ -107,7 +108,7 @@ internal sealed partial class SleepKeeper
             return share;
         }
 
-        // Retry once after a pause, since another silo may have become the poller by then.
+        // Retry once after a pause, since another silo may have taken over reading the wake-up times for the cluster by then.
         await Task.Delay(peers.DrawPause(), _time, stop);
         return peers.HavePoller ? await peers.AskShareAsync(stop) : null;
     }
@@ -119,8 +120,8 @@ internal sealed partial class SleepKeeper
             return await ServeHereAsync(due, stop);
         }
 
-        // Another silo leads this ledger, and only the poller forwards timers. Skipping is safe: the row stays until the ledger has woken,
-        // so the silo that is now responsible will find it.
+        // Another silo leads this ledger. Only the poller (the silo that reads the wake-up times for all) forwards timed wake-ups to other
+        // silos. Otherwise skipping is safe: the wake-up row stays until the ledger has woken, so the responsible silo will find it.
         return IsPoller && due.Time != default ? await _remote!.ServeAsync(due, _time, stop) : null;
     }
 

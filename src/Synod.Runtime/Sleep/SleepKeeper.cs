@@ -7,13 +7,14 @@ namespace Synod.Runtime;
 /// <summary>
 /// The background loop that lets idle ledgers sleep and wakes them on time (docs/internals/sleeping.md). No process has a sleeping ledger
 /// in memory, so its timed work, such as an expiry, is announced by an alarm or timer row in the store. This loop polls those rows and
-/// wakes the ledgers that are due. It also asks idle shards to fall asleep, and runs the <see cref="LedgerSweep"/>. These tasks run
-/// concurrently, so none waits for another or for a poll.
+/// wakes the ledgers that are due. It also asks idle shards to fall asleep, and runs the <see cref="LedgerSweep"/>, which wakes every
+/// ledger once when rows may be missing. These tasks run concurrently, so none waits for another or for a poll.
 /// </summary>
 internal sealed partial class SleepKeeper
 {
     /// <summary>
-    /// How many ledgers are woken at once for due work, and how many for the sweep. Wakings by client requests are not limited.
+    /// How many ledgers are woken at once for due work, and how many for the sweep that visits every ledger. Wakings by client requests are
+    /// not limited.
     /// </summary>
     public const int WakingsAtOnce = 16;
 
@@ -23,8 +24,8 @@ internal sealed partial class SleepKeeper
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
-    // A failed waking is retried every RetryPause for this long, and afterwards only at the regular polls. Each retry reads all alarms, and
-    // a damaged ledger may fail for days.
+    // A failed waking is retried every RetryPause for this long, and afterwards only at the regular polls. Each retry reads the wake-up
+    // rows of all ledgers, and a damaged ledger may fail for days.
     private static readonly TimeSpan QuickRetriesFor = TimeSpan.FromMinutes(5);
 
     private readonly AlarmWatch _watch;
@@ -76,12 +77,15 @@ internal sealed partial class SleepKeeper
         ? new SleepStatus(awake, Math.Max(0, census.Count - awake), Overdue, _watch.Sweep?.FindSweptKey(census.Signer))
         : null;
 
-    /// <summary>Turns sleep on, unless some process of the store is too old to write alarms.</summary>
+    /// <summary>
+    /// Turns sleep on, unless some process of the store is too old to write alarms (the rows that get a ledger woken after a crash).
+    /// </summary>
     public async Task TryTurnOnAsync(CancellationToken stop)
     {
         if (_watch.IsStoreNew)
         {
-            // Raise a new store's format for timers before turning sleep on, so that no ledger falls asleep without a timer.
+            // Raise a new store's format before turning sleep on, so that ledgers can store their wake-up times as timer rows from the
+            // first sleep on.
             await KeepChangesAsync(stop);
         }
 
@@ -188,8 +192,8 @@ internal sealed partial class SleepKeeper
         var hasPolled = false;
         await TryAsync(MayBeLate, async () =>
         {
-            // List the awake shards before reading the alarms. Otherwise a ledger that falls asleep during the read would be woken again by
-            // its old alarm.
+            // List the awake shards before reading the alarms, the rows that make this loop wake a ledger. Otherwise a ledger that falls
+            // asleep during the read would be woken again by the alarm that it had while awake.
             Shard[] led = [.. _host.Led()];
             _justAsleep.Clear();
             await ReadAlarmsAsync(stop);
@@ -223,8 +227,8 @@ internal sealed partial class SleepKeeper
     }
 
     /// <summary>
-    /// Returns the alarms of the ledgers that this process must wake. A ledger that must never sleep, but is not awake, is included as due
-    /// at once.
+    /// Returns the alarms (wake-up times) of the ledgers that this process must wake. A ledger that must never sleep, but is not awake, is
+    /// included as due at once.
     /// </summary>
     private TimeKey[] ListDue(Shard[] led)
     {
@@ -279,7 +283,8 @@ internal sealed partial class SleepKeeper
     });
 
     /// <summary>
-    /// Returns the shards that were awake before the last poll, but whose alarms that poll did not find. Their alarms may be lost.
+    /// Returns the awake shards whose alarms may be lost. An alarm is the stored row that marks a ledger as awake. These shards were awake
+    /// before the last poll, but that poll did not find their alarms.
     /// </summary>
     private Shard[] FindUnarmed(Shard[] led)
     {
@@ -288,8 +293,8 @@ internal sealed partial class SleepKeeper
             .OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal)];
     }
 
-    // Makes the leaders of awake ledgers store their lost alarms again. A sweep would not do that, since it writes nothing for a ledger
-    // that is already awake. Without an alarm, nothing would wake the ledger after a crash.
+    // Makes the leaders of awake ledgers store their lost alarms again. An alarm is the row that gets a ledger woken after a crash. The
+    // sweep that wakes every ledger would not restore it, since it writes nothing for a ledger that is already awake.
     private async Task RestoreAlarmsAsync(Shard[] unarmed, CancellationToken stop)
     {
         var wasLost = await Workers.RunAsync(unarmed, WakingsAtOnce, shard => shard.RestoreAlarmAsync(stop), stop);
@@ -332,8 +337,8 @@ internal sealed partial class SleepKeeper
 
     private async Task FinishVisitAsync(Shard shard, Timestamp due, CancellationToken stop)
     {
-        // Let the shard's leader delete the served timers. It deletes only those of earlier leaders than itself, which is safe even if it
-        // has been deposed.
+        // Let the shard's leader delete the timers (wake-up rows) that caused this waking. It deletes only timers that earlier leaders
+        // wrote, which is safe even if it has itself been replaced.
         if (due != default)
         {
             await shard.DeleteTimersAsync(due, stop);
@@ -392,8 +397,8 @@ internal sealed partial class SleepKeeper
 
     private Task<bool> OfferAsync(LedgerCensus census, CancellationToken stop) => TryAsync("Some ledgers stay awake.", async () =>
     {
-        // Check IsBeingServed before listing the lingering shards. A shard starts to linger while it is still being served, so this order
-        // cannot miss it.
+        // A shard lingers (stays awake for a moment) after its timed work. It is added to the lingering shards while IsBeingServed is still
+        // true. So check IsBeingServed first and the lingering shards second: this order cannot miss such a shard.
         Shard[] resting = [.. _host.Led().Where(shard => MaySleep(shard, census) && !IsBeingServed(shard.Key.Ledger))];
         Shard[] idle = [.. resting.Except(_lingering.List()).OrderBy(shard => shard.Key.Ledger.Value, StringComparer.Ordinal)];
         await Workers.RunAsync(idle, OffersAtOnce, shard => TryOfferAsync(shard, stop), stop);
@@ -439,8 +444,8 @@ internal sealed partial class SleepKeeper
         }
         else
         {
-            // The shard has closed without falling asleep properly. Its alarm is still due at once and it may have timed work, so poll
-            // again soon.
+            // The shard has closed without falling asleep properly. It may have timed work, and its stored alarm still says to wake it at
+            // once, so poll again soon.
             _watch.PollWithin(RetryPause);
         }
 

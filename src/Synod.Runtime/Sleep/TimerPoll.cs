@@ -1,7 +1,8 @@
 namespace Synod.Runtime;
 
 /// <summary>
-/// Reads stored timers a page at a time, and adds those of the ledgers that this process must wake to a <see cref="DueQueue"/>.
+/// Reads stored timers (rows that wake a ledger for timed work) a page at a time, and adds those of the ledgers that this process must wake
+/// to a <see cref="DueQueue"/>.
 /// </summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="queue">Gets the timers.</param>
@@ -10,20 +11,21 @@ internal sealed class TimerPoll(AlarmWatch watch, DueQueue queue, Func<ShardKey,
 {
     private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
-    // Late timers count as overdue only after they have been seen for this long. A process that starts after an outage finds late timers,
-    // and needs a moment to serve them.
+    // Late timers (the ledgers' stored wake-up times) count as overdue only after they have been seen for this long. A process that starts
+    // after an outage finds late timers, and needs a moment to serve them.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
     private DateTimeOffset? _lateSince;
 
     /// <summary>
-    /// How many ledgers of the service had a timer that was over a minute late at the last poll. It counts at most one page of timers.
+    /// How many ledgers of the service had a timer (a stored wake-up time) that was over a minute late at the last poll. It counts at most
+    /// one page of timers.
     /// </summary>
     public int Overdue { get; private set; }
 
     private Timestamp Now => Timestamp.From(watch.Time.GetUtcNow());
 
-    /// <summary>Reads the timers that the queue lacks, if any.</summary>
+    /// <summary>Reads more timers (stored wake-up times) into the queue, if the queue needs any.</summary>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
     public async Task FillAsync(CancellationToken stop)
     {
