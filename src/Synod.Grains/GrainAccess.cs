@@ -6,8 +6,8 @@ namespace Synod.Grains;
 
 /// <summary>
 /// The grain call filter for access control. In a cluster with API keys, it admits only calls from the cluster's silos and from client apps
-/// with a key. Silos authenticate by a secret derived from the signing key. They send it even while the cluster has no API key, because
-/// another silo may already have learned of the first one.
+/// with a key. Silos authenticate by a secret derived from the signing key. A silo sends that secret even while it knows of no API key,
+/// because the called silo may already know that the first key was created.
 /// </summary>
 /// <remarks>Calls to grains that are not Synod's pass unchanged: they carry no secret, and need no key.</remarks>
 internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOptions> silo)
@@ -70,9 +70,10 @@ internal sealed class GrainAccess(ClusterPorts ports, IOptions<DedicatedSiloOpti
     }
 
     // Returns true if this filter checks the call. That holds for Synod's grains, and in a dedicated silo for Orleans' management grain.
-    // The latter needs the right to administer, like any of our methods that names no right. There are two exceptions. IApiGrain hands
-    // every call to the gateway, which checks the call's own key or token and ignores the silos' secret. And the grains of subscriptions
-    // are unguarded, because a subscriber belongs to the application, and silos without the ledger also host and wake subscriptions.
+    // The management grain needs the right to administer, like any of our methods that names no right. There are two exceptions. IApiGrain
+    // hands every call to the gateway, which checks the call's own key or token and ignores the silos' secret. And the grains of
+    // subscriptions are unguarded, because a subscriber belongs to the application, and silos without the ledger also host and wake
+    // subscriptions.
     private bool IsGuarded(IGrainCallContext context) =>
         context.InterfaceMethod.DeclaringType is { } called && called != typeof(IApiGrain)
         && called != typeof(ISynodSubscriber) && called != typeof(ISubscriptionGrain) && called != typeof(IWatchGrain)

@@ -74,8 +74,8 @@ public static class SynodGrains
 
     /// <summary>Replaces the options of the shards, after <see cref="AddSynodGrains"/>.</summary>
     /// <remarks>
-    /// It always sets <see cref="WhenDeposed.WalkAgain"/>, so a deposed leader recovers instead of stopping. Of two activations of a shard,
-    /// the deposed one may be the one that gets the calls.
+    /// It always sets <see cref="WhenDeposed.WalkAgain"/>, so a deposed leader recovers instead of stopping. That is needed because a shard
+    /// can have two activations, and the calls may go to the deposed one.
     /// </remarks>
     public static ISiloBuilder UseShardOptions(this ISiloBuilder silo, Func<IServiceProvider, ShardOptions> options) =>
         silo.ConfigureServices(all => all.AddSingleton(services => options(services) with { WhenDeposed = WhenDeposed.WalkAgain }));
@@ -100,7 +100,7 @@ public static class SynodGrains
     public static ISiloBuilder ReadShardsBeforeReplacing(this ISiloBuilder silo) =>
         silo.ConfigureServices(services => services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ReadBeforeReplacing>());
 
-    /// <summary>Lets only silos and administrators call Orleans' management grain, once the store has a key.</summary>
+    /// <summary>Lets only silos and administrators call Orleans' management grain, once the store has an API key.</summary>
     internal static ISiloBuilder GuardManagementGrain(this ISiloBuilder silo) =>
         silo.Configure<DedicatedSiloOptions>(options => options.IsDedicated = true);
 

@@ -7,8 +7,8 @@ namespace Synod.Grains;
 /// </summary>
 internal sealed class MemoryReports(TimeProvider time)
 {
-    // A report expires after this time. A silo that is not a neighbour on the ring reports only while its memory is tight, so its last
-    // report would otherwise stay in force after it has recovered.
+    // A report expires after this time, or it could stay in force after its silo has recovered: a silo that does not exchange regular
+    // heartbeats with this one reports only while its memory is tight.
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, (MemoryReport Report, long At)> _reports = new();

@@ -6,15 +6,15 @@ namespace Synod.Grains;
 /// </content>
 internal sealed partial class SiloHeartbeats
 {
-    // Both written by the loop. The signal ends a pause early. Each tick replaces the signal before it checks for new calls to shards, so a
-    // call is either seen by that check or sets the new signal.
+    // Both fields are written by the heartbeat loop. The signal ends the loop's idle pause early. Each tick replaces the signal before it
+    // checks for new calls to shards, so a call is either seen by that check or sets the new signal.
     private volatile TaskCompletionSource _resumeSignal = new();
     private volatile bool _maySkipTicks;
 
     private void ResumeTicks() => _resumeSignal.TrySetResult();
 
-    // Ends the skipping of ticks if a silo is unhealthy or a new block exists. It runs for each incoming heartbeat. That is often enough,
-    // because a silo that waits for a shard here, or makes blocks, sends a heartbeat in each of its ticks.
+    // Ends the idle pause of the failure detector if a silo is unhealthy or a new block exists. It runs for each incoming heartbeat. That
+    // is often enough, because a silo that waits for a shard here, or makes blocks, sends a heartbeat in each of its ticks.
     private void ResumeTicksIfNeeded()
     {
         if (!_maySkipTicks)
@@ -38,8 +38,8 @@ internal sealed partial class SiloHeartbeats
         var period = FailoverRule.IdleBeatPeriod * _tick;
         var planned = _maySkipTicks ? SharedTimer.UntilNext(period) : TimeSpan.Zero;
 
-        // The last heartbeat was sent one tick ago. If the shared timer would fire too late for the next heartbeat, wait only one tick and
-        // send that heartbeat early.
+        // The last heartbeat was sent one tick ago. If the timer that idle loops share would fire too late for the next heartbeat, wait
+        // only one tick and send that heartbeat early.
         if (!_maySkipTicks || planned > period - (0.8 * _tick))
         {
             planned = _maySkipTicks ? _tick : TimeSpan.Zero;
@@ -50,7 +50,8 @@ internal sealed partial class SiloHeartbeats
             await Task.WhenAny(SharedTimer.NextAsync(period, Time, stop), _resumeSignal.Task);
         }
 
-        // Only the planned time counts as skipped. Any further delay means that the silo is overloaded, and the rule must see that.
+        // Only the planned time counts as skipped. Any further delay means that the silo is overloaded, and the failure detector must see
+        // that.
         _maySkipTicks = false;
         return TimeSpan.FromTicks(Math.Min(Time.GetElapsedTime(start).Ticks, planned.Ticks));
     }

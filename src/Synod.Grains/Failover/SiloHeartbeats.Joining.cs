@@ -1,6 +1,6 @@
 namespace Synod.Grains;
 
-/// <content>Lets a starting silo join the cluster as demoted, so that it leads no shard until its probation is over.</content>
+/// <content>Lets a starting silo join the cluster as demoted, so that it leads no shard until a short waiting period is over.</content>
 internal sealed partial class SiloHeartbeats
 {
     /// <summary>
@@ -25,8 +25,8 @@ internal sealed partial class SiloHeartbeats
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    // Returns the starting silos that have announced themselves as demoted. The placement sees a new silo up to a tick before the rule
-    // does, and must not give it shards meanwhile. The caller holds the lock.
+    // Returns the starting silos that have announced themselves as demoted. They must get no shards yet, although the shard placement sees
+    // a new silo up to a tick before FailoverRule lists it as demoted. The caller holds the lock.
     private IEnumerable<SiloAddress> Announced() => _rule.Announced.Select(SiloAddress.FromParsableString).Where(_silos.IsJoiningOrActive);
 }
 
@@ -37,7 +37,8 @@ internal sealed partial class SiloHeartbeats
 internal sealed class StandbyFirst(SiloHeartbeats heartbeats) : ILifecycleParticipant<ISiloLifecycle>
 {
     /// <summary>
-    /// True if the silo should join as demoted. The host sets it before the silo starts, if other silos serve the shards.
+    /// True if the silo should join as demoted, and so lead no shard at first. The host sets it before the silo starts, if other silos
+    /// serve the shards.
     /// </summary>
     public bool IsWanted { get; set; }
 

@@ -13,8 +13,8 @@ namespace Synod.Grains;
 /// </remarks>
 internal sealed partial class SiloHeartbeats
 {
-    // The silo counts as idle only after this many ticks without a new block in the cluster. Its own calls do not suffice as a sign: a
-    // client may send all payments to the leader's silo, and the other silos then see only the new blocks.
+    // The silo counts as idle only after this many ticks without a new block in the cluster. A lack of calls on this silo does not show
+    // that the cluster is idle: a client may send all payments to the leader's silo, and the other silos then see only the new blocks.
     private const int TicksUntilIdle = 50;
 
     private static readonly TimeProvider Time = ClusterPorts.SiloTime;
@@ -78,8 +78,8 @@ internal sealed partial class SiloHeartbeats
     public IEnumerable<string> Warnings => Read(rule => rule.Demoted).Select(Describe);
 
     /// <summary>
-    /// The <see cref="Warnings"/> that hold up a rolling update. Demotions for lack of memory are omitted, because the update may be what
-    /// gives the silo more memory.
+    /// The warnings about demoted silos that hold up a rolling update. Demotions for lack of memory are omitted, because the update may be
+    /// what gives the silo more memory.
     /// </summary>
     public IEnumerable<string> Gaps => Read(rule => rule.Demoted).Where(one => one.Cause is not DemotionCause.OutOfMemory).Select(Describe);
 
@@ -89,8 +89,8 @@ internal sealed partial class SiloHeartbeats
     public TimeSpan Limit => Read(rule => rule.TimeoutTicks) * _tick;
 
     /// <summary>
-    /// True if the cluster is large enough to use the <see cref="SiloRing"/>, all neighbours of this silo respond, and this silo is not
-    /// left out of the placement for lacking a majority of the acceptors.
+    /// True if this silo exchanges heartbeats only with its neighbours on the <see cref="SiloRing"/>, as in a large cluster, and all is
+    /// well: every neighbour responds, and this silo has not lost its shards for lacking a majority of the acceptors.
     /// </summary>
     public bool IsSettledOnRing => Read(rule => rule is { IsOnRing: true, MissesNeighbour: false, IsLeftOut: false });
 
@@ -168,8 +168,8 @@ internal sealed partial class SiloHeartbeats
             _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
             var isIdle = !_places.ForgetCalls() && _newestBlock.Ticks >= TicksUntilIdle;
 
-            // After skipped ticks the rule is told that the silo is not idle, so that it sends a heartbeat now. The pause counts as the
-            // ticks that it has replaced, and not as a delay.
+            // After a pause that has skipped ticks, report this silo as not idle, so that it sends a heartbeat now. The pause counts as
+            // skipped ticks, and not as a delay from overload.
             health = health with { QuorumWait = _quorum?.Wait ?? TimeSpan.Zero, IsIdle = isIdle && skipped == TimeSpan.Zero };
             if (skipped > _tick)
             {
@@ -181,7 +181,8 @@ internal sealed partial class SiloHeartbeats
             _rule.AllLeaveOut = _silos.AllLeaveOut;
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
 
-            // Only a store in tables has slot storages. All silos share those tables, so a wait for them does not count against this silo.
+            // If there are slot storages, the votes are in tables that all silos share. A wait for those tables is then no reason to demote
+            // this silo.
             _rule.Tick(_view.Others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
@@ -204,8 +205,8 @@ internal sealed partial class SiloHeartbeats
 
     private void Apply(bool isBeatDue)
     {
-        // Send the heartbeats before changing the placement, so that a new list of demoted silos leaves before any call that is routed by
-        // it.
+        // Send the heartbeats before changing the placement, so that other silos are sent the new list of demoted silos before any call
+        // that was routed by that list.
         var beat = BeatOf(_rule);
         var recipients = _rule.Recipients(isBeatDue, isListNew: _applied.Revision != _rule.Revision);
 

@@ -26,7 +26,9 @@ internal interface IStandbyGrain : IGrainWithStringKey
     Task<bool> HearArraysAsync(ulong first, [Immutable] byte[][] blocks);
 }
 
-/// <summary>Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places it on the standby's silo.</summary>
+/// <summary>
+/// Passes the leader's blocks to the shard's standby. <see cref="ComputedDirectory"/> places this grain on the standby's silo.
+/// </summary>
 [GrainType(GrainTypes.Standby)]
 [GrainDirectory(ComputedDirectory.Name)]
 [Immovable]
@@ -98,9 +100,9 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, L
         {
             _lastPushed = (accept.Slot, accept.Ballot);
 
-            // Blocks are usually held back and pushed in groups. Three cases need a push at once. A standby that has declined pushes needs
-            // only one block to decline again. The standby of the ledger directory must not lag. And a standby of version 1.6 would poll
-            // the acceptors for the blocks that are held back.
+            // Blocks are usually held back and pushed in groups. Three cases need a push at once. A standby that has declined pushes,
+            // because its own acceptor supplies the blocks, gets a single block so that it can decline again. The standby of the ledger
+            // directory must not lag. And a standby of version 1.6 would poll the acceptors for the blocks that are held back.
             var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory && silos.AllScale;
             Groups.Add(accept.Slot.Number, accept.Value, mayWait);
         }

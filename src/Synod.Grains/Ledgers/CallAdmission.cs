@@ -7,7 +7,7 @@ using Synod.Client;
 namespace Synod.Grains;
 
 /// <summary>
-/// Limits the calls that a silo's <see cref="FrontGrain"/>s run at once (docs/internals/orleans.md, "Back-pressure"). The others wait
+/// Limits the calls that a silo's <see cref="FrontGrain"/>s run at once (docs/internals/orleans.md, "Back-pressure"). Further calls wait
 /// here, and are refused shortly before their callers would give up.
 /// </summary>
 /// <remarks>Heartbeats, votes and the steps of cross-shard commits go to other grains, so they never wait here.</remarks>
@@ -21,13 +21,14 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
     public const int MaxCalls = 2_048;
 
     /// <summary>
-    /// The most calls that run at once for one ledger: enough to fill the batched message in flight to its shard, and the next message.
+    /// The most calls that run at once for one ledger: enough to fill two batched messages to the ledger's shard, the one in flight and the
+    /// next.
     /// </summary>
     public const int MaxCallsOfLedger = 2 * CallBatcher.MaxCalls;
 
     /// <summary>After this wait, a call is refused if the queue is too long to be served in time.</summary>
     /// <remarks>
-    /// It is below 20 seconds, after which Orleans sends a status message for each waiting call and locks the activation to do so.
+    /// This wait is below 20 seconds, after which Orleans sends a status message for each waiting call and locks the activation to do so.
     /// </remarks>
     public static readonly TimeSpan ReviewAfter = TimeSpan.FromSeconds(17);
 
@@ -38,10 +39,12 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
     private readonly ConcurrentDictionary<CallId, IInvokable> _waiting = new();
 
     /// <summary>
-    /// Creates a silo's limiter. Waiting calls may use their own memory budget or, if that is more, half of the unused memory that is
-    /// reserved for the ledgers' state.
+    /// Creates the limiter of a silo's concurrent calls. The calls that wait may use the larger of two amounts of memory: their own budget,
+    /// or half of the memory that is reserved for the ledgers' state but not in use.
     /// </summary>
-    /// <param name="stateShare">Returns <see cref="StateMemory.Share"/>.</param>
+    /// <param name="stateShare">
+    /// Returns the fraction of the memory for the ledgers' state that is in use (<see cref="StateMemory.Share"/>).
+    /// </param>
     public static CallLimiter CreateLimiter(Func<double> stateShare)
     {
         var plan = HeapPlan.OfProcess;

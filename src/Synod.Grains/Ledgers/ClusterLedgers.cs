@@ -76,8 +76,9 @@ internal sealed class ClusterLedgers(
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
-    // Uses this silo's copy of the ledger directory, which may lack a recent deletion. That is unsafe if any silo may be of version 1.6,
-    // whose leaders serve reads of a deleted ledger until their own silo has read the deletion.
+    // Looks up a ledger in this silo's copy of the ledger directory (the list of ledgers), which may lack a recent deletion. The copy is
+    // not used if any silo may be of version 1.6: a leader of that version serves reads of a deleted ledger until its own silo has read the
+    // deletion.
     protected override LedgerInfo? FindInCopy(LedgerName name) =>
         silos is { AllScale: true, KnowsAll: true } ? shards.FindInCurrentCopy(name) : null;
 
@@ -136,8 +137,8 @@ internal sealed class ClusterLedgers(
         }
 
         /// <summary>
-        /// Returns true if the ledger was not used since the last check, and has one shard, which allows it to sleep. Clears the record of
-        /// use.
+        /// Returns true if the ledger may be closed as idle: it was not used since the last check, and it has only one shard. Also resets
+        /// the flag that records use.
         /// </summary>
         public bool ResetAndCheckUnused() => !Interlocked.Exchange(ref _isUsed, false) && router.Shards.Count == 1;
     }

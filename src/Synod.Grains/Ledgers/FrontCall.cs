@@ -11,8 +11,8 @@ namespace Synod.Grains;
 internal readonly struct FrontCall(IIncomingGrainCallContext context)
 {
     /// <summary>
-    /// How long a refused client is told to wait before it retries. Its ten attempts then span most of the minute for which it keeps
-    /// trying.
+    /// How long a refused client is told to wait before it retries. With this wait, the client's ten attempts span most of the minute for
+    /// which it keeps trying.
     /// </summary>
     public const int RetryAfterSeconds = 5;
 

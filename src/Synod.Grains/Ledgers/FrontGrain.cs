@@ -20,13 +20,14 @@ internal abstract class FrontGrain : Grain
 
 /// <summary>The concrete classes of the <see cref="FrontGrain"/>s, which a silo registers explicitly.</summary>
 /// <remarks>
-/// They are private, so that Orleans does not discover them. It would host them on every silo that has this assembly, also on one without
-/// the ledger, and a stateless worker is activated on its caller's silo wherever that is possible.
+/// They are private, so that Orleans does not discover them. Orleans would otherwise host them on every silo that has this assembly, even a
+/// silo that does not run Synod. Calls made on such a silo would then stay there, since a stateless worker is activated on its caller's
+/// silo if possible.
 /// </remarks>
 internal static class FrontClasses
 {
     /// <summary>
-    /// The classes that a new grain reference resolves to, because Orleans prefers the class that is named like its interface.
+    /// The grain classes that newly created references resolve to. Orleans picks these because they are named like their interfaces.
     /// </summary>
     public static Type[] Current => [typeof(LedgerGrain), typeof(DirectoryGrain)];
 

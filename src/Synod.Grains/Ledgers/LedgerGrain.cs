@@ -223,8 +223,8 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
             ? (await _service.AskAsync(Name, new ProveClosedBalance(id, end, MayState: true), cancellationToken))!.Receipt
             : throw new ArgumentOutOfRangeException(nameof(month), "The ledger's calendar has no such month.");
 
-    // Reserves memory for executing a batch. A batch that waits for memory already occupies some. So any number of small batches may wait,
-    // but only a limited amount of large ones.
+    // Reserves memory for executing a batch. Any number of small batches may wait for memory. The waiting of large batches is limited,
+    // because a batch already occupies memory while it waits.
     private static Task ReserveAsync(MemoryLease lease, IReadOnlyList<Command> commands, long bytes, CancellationToken cancellationToken)
     {
         const int MaxSmallBatch = 64;
@@ -241,7 +241,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
         _service.ReadCalendarAsync(Name, cancellationToken);
 }
 
-/// <summary>The list of ledgers, for client apps. Like <see cref="LedgerGrain"/>, it routes and waits.</summary>
+/// <summary>The grain that client apps call for the list of ledgers. Like <see cref="LedgerGrain"/>, it only forwards each call.</summary>
 internal abstract class DirectoryGrain(ILedgerService service) : FrontGrain, IDirectoryGrain
 {
     public Task<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) =>

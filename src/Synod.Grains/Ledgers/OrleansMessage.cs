@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Synod.Grains;
 
-/// <summary>Reads the message of an incoming call. Orleans keeps it internal, so this uses reflection.</summary>
+/// <summary>Reads the message of an incoming call. Orleans keeps the message type internal, so this uses reflection.</summary>
 /// <remarks>
 /// Only calls that wait in <see cref="CallAdmission"/> need it. If a later Orleans renames these members, each method returns null, and
 /// callers use defaults.

@@ -8,16 +8,16 @@ internal sealed class SiloLoops(
     SiloFencing fencing, ClusterPorts ports, ShardOptions options, FormatGate format, SubscriptionMonitor subscriptions,
     LedgerTimeZones timeZones, ILogger<SiloLoops> log) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
-    // The lifecycle stage just before the silo reads its shards. Loops start here because that read may depend on them: it may need a
-    // repaired vote, or acceptors that were added since the silo started.
+    // The lifecycle stage just before the silo reads its shards. Loops start here because that read may depend on them: it may need a loop
+    // to repair a vote, or to open acceptors that were added since the silo started.
     private const int BeforeShards = ServiceLifecycleStage.ApplicationServices - 1;
 
-    // The lifecycle stage just after the silo has read its shards. Fencing starts here, because the read replicas that it asks are
-    // registered in the shards.
+    // The lifecycle stage just after the silo has read its shards. Fencing, which asks the read replicas whether one has replaced this
+    // cluster, starts here because those replicas are registered in the shards.
     private const int AfterShards = ServiceLifecycleStage.ApplicationServices + 1;
 
-    // A ledger with more blocks than this stays awake, unless its index is shared. It might otherwise wake on a silo whose disk lacks its
-    // index, and the first caller would wait while the whole chain is replayed.
+    // A ledger with more blocks than this is never closed as idle, unless all silos share its index. It might otherwise be reopened on a
+    // silo whose disk lacks its index, and the first caller would wait while the whole chain is replayed.
     private const ulong MaxBlocksReplayed = 10_000;
 
     private readonly List<CancellationTokenSource> _stops = [];

@@ -16,13 +16,14 @@ namespace Synod.Grains;
 /// And since nothing is stored, no stale entry can point to a dead silo.
 /// </para>
 /// <para>
-/// Orleans uses it first through <see cref="LocationCache"/>, which needs no thread switch, and then as a directory when an activation
-/// registers. An activation on the wrong silo then forwards its calls and ends.
+/// Orleans consults this directory twice. To route a call, it goes through <see cref="LocationCache"/>, which needs no thread switch. When
+/// an activation registers, it calls the directory itself. An activation that turns out to be on the wrong silo then forwards its calls and
+/// ends.
 /// </para>
 /// </remarks>
 internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory, IGrainDirectoryResolver
 {
-    /// <summary>The name that grains refer to it by.</summary>
+    /// <summary>The name by which grain classes select this directory in their attribute.</summary>
     public const string Name = "synod";
 
     private static readonly GrainType Slots = GrainType.Create(GrainTypes.Slot);

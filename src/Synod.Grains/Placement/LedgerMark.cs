@@ -22,15 +22,15 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private const string LeavesOutName = "synod.leaves-out";
     private const string TimeZonesName = "synod.time-zones";
 
-    // The only format property that version 1.5 reads. It is set to the newest format that this silo's --max-format allows, so that a silo
-    // of 1.5 respects that limit too.
+    // The name of the only manifest property from which a silo of version 1.5 reads another silo's store format. Its value is the newest
+    // format that this silo's --max-format allows, so that a silo of 1.5 respects that limit too.
     private const string FormatName = "synod.format";
 
     // The newest store format that a silo can read if it is too old to advertise one.
     private const int UnnamedFormat = 4;
 
-    // The last protocol version whose silos advertised no LedgerMark. Such a silo is recognized by its shard grain, which has the class
-    // UnmarkedClass and the grain type UnmarkedShards.
+    // The last protocol version whose silos advertised no version or store in their manifest. Such a silo is recognized by its shard grain,
+    // which has the class UnmarkedClass and the grain type UnmarkedShards.
     private const int UnmarkedProtocol = 2;
     private const string UnmarkedClass = "Synod.Grains.ShardGrain";
     private static readonly GrainType UnmarkedShards = GrainType.Create("shard");
@@ -85,7 +85,7 @@ internal sealed record LedgerMark(SiloVersion Version, string? Store, int Format
     private static int? NumberOf(ImmutableDictionary<string, string> properties, string name) =>
         properties.TryGetValue(name, out var text) ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>Writes this silo's <see cref="LedgerMark"/> into its grain manifest.</summary>
+    /// <summary>Writes this silo's version, store and capabilities (<see cref="LedgerMark"/>) into its grain manifest.</summary>
     internal sealed class Publisher(ClusterPorts ports, ShardOptions options) : IGrainPropertiesProvider
     {
         public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)

@@ -3,7 +3,8 @@ using Orleans.Metadata;
 namespace Synod.Grains;
 
 /// <summary>
-/// Tracks which silos of the Orleans cluster host Synod on the same store, by the <see cref="LedgerMark"/> that each advertises.
+/// Tracks which silos of the Orleans cluster host Synod on the same store, by the version and store that each advertises
+/// (<see cref="LedgerMark"/>).
 /// </summary>
 /// <remarks>
 /// Orleans fetches a silo's manifest only after that silo has become active. Until the manifest arrives, the silo gets no shard.
@@ -43,7 +44,10 @@ internal sealed class LedgerSilos(IClusterMembershipService members, IClusterMan
     /// </summary>
     public bool AllLeaveOut => Current.AllLeaveOut;
 
-    /// <summary>The time zones of this silo and the <see cref="Active"/> ones; null if they do not matter for the placement.</summary>
+    /// <summary>
+    /// The time zones that are installed on this silo and on each <see cref="Active"/> one; null if they do not affect where shards are
+    /// placed.
+    /// </summary>
     public SiloTimeZones? TimeZones => Current.TimeZones;
 
     /// <summary>

@@ -7,14 +7,17 @@ namespace Synod.Grains;
 /// Looks up each ledger's time zone for <see cref="ShardLocations"/>, and warns if that zone is not installed on this silo.
 /// </summary>
 /// <remarks>
-/// The warning cannot be left to the ledger's shards. The placement prefers silos that have the zone, so this silo may never open them.
+/// This class must raise the warning, because the ledger's shards may never open on this silo: they are placed on silos that have the zone,
+/// if there are any.
 /// </remarks>
 internal sealed class LedgerTimeZones(SiloShards shards, ILogger<LedgerTimeZones> log)
 {
     // The health warning for each time zone that was checked. The value is null if the zone is installed on this silo.
     private readonly ConcurrentDictionary<string, Lazy<Trouble?>> _checked = new();
 
-    /// <summary>A warning for each missing zone. A silo finds a newly installed zone only after a restart.</summary>
+    /// <summary>
+    /// A warning for each ledger's time zone that is not installed here. A silo finds a newly installed zone only after a restart.
+    /// </summary>
     public IEnumerable<Trouble> Troubles => _checked.Values.Select(check => check.Value).OfType<Trouble>();
 
     /// <summary>

@@ -56,8 +56,8 @@ internal sealed class LocationCache(ComputedDirectory ours, [FromKeyedServices(C
 
     public void Clear() => others.Clear();
 
-    // Creates Orleans' default cache. It ignores the silo's caching strategy, as Orleans does for named directories. The strategy "custom"
-    // would resolve to this class again.
+    // Creates Orleans' default cache. The silo's configured caching strategy is ignored, because the strategy "custom" would resolve to
+    // this class again. Orleans ignores it for named directories too.
     private static IGrainDirectoryCache DefaultOf(IServiceProvider services)
     {
         var options = services.GetRequiredService<IOptions<GrainDirectoryOptions>>().Value;

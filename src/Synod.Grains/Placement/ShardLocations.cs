@@ -11,15 +11,18 @@ namespace Synod.Grains;
 /// shards move, each to its standby.
 /// </summary>
 /// <remarks>
-/// <para>Silos that lack a ledger's time zone rank behind all that have it, since they cannot begin a new day for its debit limits.</para>
+/// <para>
+/// Silos that lack a ledger's time zone rank behind all that have it, since they cannot tell when a new day begins for the ledger's debit
+/// limits.
+/// </para>
 /// <para>
 /// Every silo computes this from its own view of the cluster. While two views differ, a shard can have two leaders, which is slow but safe.
 /// </para>
 /// </remarks>
 internal sealed class ShardLocations(LedgerSilos silos)
 {
-    // The most shard rankings that are cached, about 25 MB. A full cache is discarded, since most of its entries are for ledgers that have
-    // fallen asleep.
+    // The most shards whose ranking of silos is cached, which takes about 25 MB. A full cache is discarded, since most of its entries are
+    // for ledgers that were closed as idle.
     private const int MaxRanks = 100_000;
 
     private readonly ConcurrentDictionary<SiloAddress, SiloCalls> _calls = new();
@@ -106,15 +109,16 @@ internal sealed class ShardLocations(LedgerSilos silos)
         new(UnavailableReason.NoQuorum, $"This silo does not reach {leader.Endpoint}, which leads shards.");
 
     /// <summary>
-    /// Checks that a call to a shard's leader may be sent, and provides the tracker through which the caller must await it.
+    /// Checks that a call to a shard's leader may be sent, and provides the <see cref="SiloCalls"/> tracker through which the caller must
+    /// await that call.
     /// </summary>
     /// <param name="shard">The shard's grain key, "ledger/shard".</param>
     /// <param name="calls">Tracks the calls to the leader's silo, and ends their waits if that silo fails.</param>
     /// <returns>Why the call is refused; null if it is not.</returns>
     public UnavailableException? BeginCall(string shard, out SiloCalls calls)
     {
-        // Get the tracker before reading _unreachable. If the leader becomes unreachable after that read, Avoid finds the tracker and
-        // abandons this call.
+        // Get the tracker of calls to the leader before reading _unreachable. If the leader becomes unreachable after that read, the method
+        // Avoid then finds the tracker, and ends the wait for this call.
         var leader = LeaderOf(shard);
         if (!Interlocked.Exchange(ref _hasCalled, true))
         {
@@ -162,7 +166,8 @@ internal sealed class ShardLocations(LedgerSilos silos)
         AbandonCalls(silo => demoted.Contains(silo) || unreachable.Contains(silo) || !silos.IsListed(silo));
         if (hasMoved)
         {
-            // Replace the layout now, and not at its next read. Otherwise a demotion that ends before that read would go unnoticed.
+            // Replace the layout now, and not at its next read. Otherwise a demotion that ends before that read would never show as a
+            // change of the layout.
             _layout = new(silos.Active, demoted);
             Interlocked.Exchange(ref _moved, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }

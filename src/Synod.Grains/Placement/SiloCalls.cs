@@ -38,7 +38,7 @@ internal sealed class SiloCalls
     /// <summary>Cancels all current and future waits in <see cref="WaitAsync"/>. The waiting callers resume on other threads.</summary>
     public void Abandon() => _ = _abandoned.CancelAsync();
 
-    /// <summary>Counts a tick of the <see cref="FailoverRule"/>.</summary>
+    /// <summary>Checks the calls to the target silo, once in each tick of the failure detector (<see cref="FailoverRule"/>).</summary>
     /// <returns>
     /// True if a call was not delivered since the last tick, or if one is overdue. A call is overdue if fewer calls have ended by now than
     /// had begun two ticks ago.

@@ -8,7 +8,9 @@ namespace Synod.Grains;
 /// <param name="Signer">Signs the checkpoints.</param>
 /// <param name="Entropy">Randomness.</param>
 /// <param name="Time">The ledger's clock.</param>
-/// <param name="OriginPrefix">The prefix of the origins of all shards (docs/reference/formats.md, "Checkpoint").</param>
+/// <param name="OriginPrefix">
+/// The prefix of each shard's origin, the name of its log in checkpoints (docs/reference/formats.md, "Checkpoint").
+/// </param>
 public sealed record ClusterPorts(
     StoreAcceptors Acceptors, IShardIndex Index, ICheckpointSigner Signer, IEntropy Entropy, TimeProvider Time, string OriginPrefix)
 {
@@ -38,16 +40,18 @@ public sealed record ClusterPorts(
     /// <summary>Asks the read replicas whether one of them was promoted; null for a store that has no read replicas.</summary>
     public IFollowerProbe? Followers { get; init; }
 
-    /// <summary>The witnesses; null for a service that has none.</summary>
+    /// <summary>The client for the witnesses that cosign checkpoints; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }
 
     /// <summary>The cluster's API keys and rate limits; null for a cluster without access control.</summary>
     public AccessControl? Access { get; init; }
 
-    /// <summary>The store's declared format; null for a store that declares none.</summary>
+    /// <summary>
+    /// Reads and raises the store format, which says which versions can open the store; null for a store that declares no format.
+    /// </summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
+    /// <summary>The dependencies that the repair of damaged or missing votes needs; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
     /// <summary>
@@ -61,7 +65,7 @@ public sealed record ClusterPorts(
     /// <summary>The failover timeout: a silo that responds to no heartbeat for this long is demoted.</summary>
     public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
 
-    /// <summary>False if the silo reports no gauges.</summary>
+    /// <summary>False if the silo publishes no gauge metrics.</summary>
     public bool HasGauges { get; init; } = true;
 
     /// <summary>The cache of blocks that all shards share.</summary>

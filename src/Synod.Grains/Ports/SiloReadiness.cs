@@ -4,12 +4,12 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Grains;
 
 /// <summary>
-/// Whether this silo takes part in the cluster. It does not before it is active, or once it is leaving. Nor does it after its process was
-/// paused, until it has checked that the others have not declared it dead.
+/// Tracks whether this silo takes part in the cluster. A silo does not take part before it is active, or once it is leaving. After its
+/// process was paused, it also does not take part until it has checked that the other silos have not declared it dead.
 /// </summary>
 /// <remarks>
-/// Only <see cref="NotJoined"/> makes the silo refuse requests. The other reasons inform load balancers, so a leaving silo responds as long
-/// as it can.
+/// Only <see cref="NotJoined"/> makes the silo refuse requests. The other reasons for being unavailable are only reported to load
+/// balancers, so a leaving silo responds as long as it can.
 /// </remarks>
 internal sealed partial class SiloReadiness : IDisposable
 {

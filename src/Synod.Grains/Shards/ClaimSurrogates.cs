@@ -1,6 +1,7 @@
 namespace Synod.Grains.Surrogates;
 
-// The serialized forms of the id register's messages, and of a command's Validity. As in Grains.Abstractions, a field's id is its position.
+// The serialized forms of a command's Validity, and of the messages of the id register, which keeps transaction ids unique across shards.
+// As in Grains.Abstractions, a field's id is its position.
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
 internal record struct ValiditySurrogate(

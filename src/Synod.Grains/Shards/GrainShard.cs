@@ -22,7 +22,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     public ShardKey Key => key;
 
     /// <summary>
-    /// The leaders' clock readings, which all proxies of this silo share; null if this proxy always asks its own shard for the time.
+    /// The cached clock readings of the shards' leaders, from which a command's expiry is computed. All proxies of this silo share them.
+    /// Null if this proxy always asks its own shard for the time.
     /// </summary>
     public SiloTimes? Times { get; init; }
 
@@ -128,7 +129,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
             return [.. commands.Select(_ => new CommandResult.Failed(refusal))];
         }
 
-        // The bulk format cannot carry formulas or extended options. Such a batch travels as an array, which every version reads.
+        // The compact format for batches cannot carry formulas or extended options. A batch that has them is sent as an array of commands,
+        // which every version reads.
         var sent = commands is TransactionBatch batch && (batch.HasFormulas || ExtendedOptions.AreIn(batch))
             ? commands.ToArray()
             : commands;
@@ -159,8 +161,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         }
         catch (ArgumentException) when (ExtendedOptions.HaveIfRemaining(sent) && AreWellFormed(sent))
         {
-            // A leader of version 1.8 sees no transfers in a command with IfRemaining, and so executes no command of the call. See
-            // SubmitTransactionSurrogate.
+            // A leader of version 1.8 does not know the option IfRemaining. It reads such a command as having no transfers, and so executes
+            // no command of the call. See SubmitTransactionSurrogate.
             var older = UpgradeIncompleteException.OfIfRemaining(NameOfLeader());
             return [.. commands.Select(_ => new CommandResult.Failed(older))];
         }
@@ -168,8 +170,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     private string NameOfLeader() => places.LeaderOf(_name) is { } leader ? LedgerSilos.NameOf(leader) : $"the leader of shard {key}";
 
-    // Only a few well-formed commands may be batched with other callers' calls. A malformed command may fail to serialize, which would fail
-    // all calls in the message.
+    // Returns true if a call may share a message with other callers' calls: it must have few commands, all well-formed. A malformed command
+    // may fail to serialize, which would fail all calls in the message.
     private static bool MayShareMessage(IReadOnlyList<Command> commands) =>
         commands.Count is > 0 and <= CallBatcher.Few && AreWellFormed(commands);
 

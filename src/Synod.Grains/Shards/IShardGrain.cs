@@ -19,7 +19,7 @@ internal interface IShardGrain : IGrainWithStringKey
     Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] ShardCall[] calls);
 
     /// <summary>
-    /// Claims transaction ids in the register that keeps them unique across a ledger's shards. Only shard 0 hosts that register.
+    /// Reserves transaction ids in the register that keeps them unique across a ledger's shards. Only shard 0 hosts that register.
     /// </summary>
     [Alias("claim")]
     Task<IdClaim> ClaimAsync([Immutable] IdsAndHomes ids, CancellationToken cancellationToken);

@@ -5,8 +5,8 @@ namespace Synod.Grains;
 /// callers, but that does not protect a leader to which all silos send at once.
 /// </summary>
 /// <remarks>
-/// It is separate from the budget for this silo's callers. With one budget, a large local request would wait for memory that it has
-/// reserved itself.
+/// This budget is separate from the one for this silo's callers. With a single budget, a large request to a shard on the same silo would
+/// reserve memory as a caller, and then wait for that same memory in the shard.
 /// </remarks>
 internal sealed class LeaderMemory
 {

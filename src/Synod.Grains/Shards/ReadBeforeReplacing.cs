@@ -7,7 +7,7 @@ namespace Synod.Grains;
 internal sealed class ReadBeforeReplacing(IMembershipTable members, ILocalSiloDetails here, SiloShards shards, ShardLocations places)
     : ILifecycleParticipant<ISiloLifecycle>
 {
-    // Orleans opens its ports one stage before RuntimeInitialize.
+    // The last lifecycle stage before Orleans opens its ports, which it does one stage before RuntimeInitialize. The shards are read here.
     private const int Stage = ServiceLifecycleStage.RuntimeInitialize - 2;
 
     public void Participate(ISiloLifecycle observer) => observer.Subscribe(nameof(ReadBeforeReplacing), Stage, ReadAsync);

@@ -33,17 +33,19 @@ internal sealed partial class ShardGrain
         }
 
         // Only a client's batch needs a memory reservation here. The service's own commands are not counted. Nor are the steps of
-        // cross-shard transactions: their router has counted them, and other shards have funds set aside until they run.
+        // cross-shard transactions: their coordinator has counted them already, and funds stay blocked on other shards until those steps
+        // run.
         var isBatch = commands is not StepBatch && commands.Count > 1 && !validity.IsGathered
             && (areColumns || commands[0] is not (CrossShardCommand or ChangeSetting));
         using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
         if (lease is not null)
         {
-            // Check the fence again after the reservation, since the silo may be fenced while it waits for memory.
+            // Check again whether another cluster has taken over from this one (the fence), since that may happen during the wait for
+            // memory.
             refusal = await ReserveAsync(lease, commands, validity, cancellationToken) ?? fencing.Fence;
         }
 
-        // Refuse if the ledger is falling asleep. This check cannot race, because only this activation's thread closes the shard.
+        // Refuse if the ledger is being closed as idle. This check cannot race, because only this activation's thread closes the shard.
         if (refusal is null && _shard!.Sleep is { IsClosed: true })
         {
             refusal = FallingAsleep;
@@ -174,8 +176,8 @@ internal sealed partial class ShardGrain
             var ledger = (_shard ?? throw RefuseAsDeleted()).Key.Ledger;
             using var lease = Memory.Pages.Lease(ledger);
 
-            // These two queries reserve no memory, because read replicas wait in them for new blocks. They arrive only through a gateway,
-            // which limits them as it limits the reads of Merkle tiles.
+            // These two queries reserve no memory, because read replicas wait in them for new blocks. They are still limited: they arrive
+            // only through a gateway, which applies its limit for reads of Merkle tiles.
             if (question is not (ReadBlocks or FindEntryBundle))
             {
                 await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
@@ -191,8 +193,8 @@ internal sealed partial class ShardGrain
         }
     }
 
-    // Waits for the shard to start, and returns the failure if it does not. A sender normally learns of that when it asks for the shard's
-    // head to get the time. A sender that reuses another shard's time has skipped that call.
+    // Waits for the shard to start, and returns the failure if it does not. A command's sender normally sees such a failure earlier, when
+    // it asks this shard for the time. But a sender skips that request if it has cached the time from another shard.
     private async ValueTask<UnavailableException?> AwaitStartAsync(CancellationToken cancellationToken)
     {
         try
@@ -235,8 +237,9 @@ internal sealed partial class ShardGrain
     private Task<T> AnswerOnThreadPoolAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
         AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken, isUse);
 
-    // Queues riders, which are commands that wait for the shard's next block instead of starting one. Returns results only if they are
-    // refused at once. Waiting for the block would delay the sender's next message, which may be the one that starts that block.
+    // Queues riders, which are commands that wait for the shard's next block instead of starting one. It does not wait for that block, and
+    // returns results only if the commands are refused at once. Waiting for the block would delay the sender's next message, which may be
+    // the one that starts that block.
     private static async ValueTask<IReadOnlyList<CommandResult>> QueueAsync(Shard shard, IReadOnlyList<Command> riders, Validity validity)
     {
         var results = shard.SubmitAsync(riders, validity, CancellationToken.None).AsTask();

@@ -22,8 +22,8 @@ namespace Synod.Grains;
 /// </para>
 /// <para>Activating it normally calls no other silo: it starts from the chain that this silo has read as the shard's standby.</para>
 /// <para>
-/// Orleans must not collect it as idle, since Orleans sees only calls and not the loop's work. It deactivates when its shard moves or has
-/// fallen asleep.
+/// Orleans must not collect it as idle, since Orleans sees only calls and not the loop's work. It deactivates when its shard moves or was
+/// closed as idle.
 /// </para>
 /// </remarks>
 [GrainType(GrainTypes.Shard)]
@@ -49,12 +49,13 @@ internal sealed partial class ShardGrain(
     private CheckpointKeeper? _checkpoints;
     private LocalInbox? _inbox;
 
-    // The refusal for a call that arrives while the ledger falls asleep. The caller retries, which activates the grain again.
+    // The refusal for a call that arrives while an idle ledger is being closed. The caller retries, which activates the grain again.
     private static UnavailableException FallingAsleep => new(UnavailableReason.Draining, "The ledger is falling asleep.");
 
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // Remove the activating call's confirmed height from the request context, so that the shard's loop does not inherit it.
+        // The call that activates this grain may carry a block height in its request context (see ConfirmedHeight). Remove that height, so
+        // that the shard's loop does not inherit it.
         _ = ConfirmedHeight.Receive();
         var key = ParseKey(this.GetPrimaryKeyString());
         var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default) : silo.Find(key.Ledger);
@@ -185,8 +186,8 @@ internal sealed partial class ShardGrain(
         var feed = new StandbyFeed(grains, places, ServiceProvider.GetRequiredService<LedgerSilos>(), key);
         return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
-        // Uses the injected grain factory: after a change of acceptors any thread may call this, and Grain.GrainFactory throws outside an
-        // activation.
+        // Opens an acceptor. It uses the injected grain factory: after a change of acceptors any thread may call this, and
+        // Grain.GrainFactory throws outside an activation.
         IAcceptor? Open(int number)
         {
             if (ports.Acceptors.VotesOf(number) is not { } votes)
@@ -254,7 +255,7 @@ internal sealed partial class ShardGrain(
         return answer;
     }
 
-    /// <summary>Calls the shard, and keeps it from falling asleep during the call.</summary>
+    /// <summary>Calls the shard, and keeps it from being closed as idle during the call.</summary>
     private async Task<T> CallAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();

@@ -52,7 +52,7 @@ internal sealed class ShardStages(
         // Read the shards in a stage before the silo becomes active, since no calls are routed to it until then.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.ApplicationServices, ReadAsync, shards.EndAsync);
 
-        // At shutdown this stage stops first, so the shards drain while this silo can still host their slot grains.
+        // At shutdown this stage stops first, so the shards finish their work while this silo can still host their slot grains.
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.Active, WatchAsync, shards.DrainAsync);
     }
 

@@ -7,7 +7,8 @@ namespace Synod.Grains;
 /// the time. The methods take a shard's grain key, and use the entry of that shard's leader.
 /// </summary>
 /// <remarks>
-/// While a shard moves, its reading may be cached under the wrong silo. That is safe, because the shards of that silo refuse the reading.
+/// While a shard moves, its reading may be cached under the wrong silo. That is safe, because a shard refuses a command whose reading came
+/// from another silo's clock.
 /// </remarks>
 internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
 {
@@ -24,8 +25,9 @@ internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
     }
 
     /// <summary>
-    /// Drops the reading of a silo that did not respond, so that the next command first asks for the time. If that request is lost too, the
-    /// command is known not to have run, whereas a lost command has an unknown outcome.
+    /// Drops the cached clock reading of a silo that did not respond, so that the next command is preceded by a request for the time. If
+    /// the silo is still down, only that request is lost, and the command is known not to have run. A lost command would have an unknown
+    /// outcome.
     /// </summary>
     public void Forget(string shard)
     {
@@ -36,8 +38,8 @@ internal sealed class SiloTimes(LedgerSilos silos, ShardLocations places)
     }
 
     /// <summary>
-    /// Returns the cached reading of a shard's leader, and when it arrived. Null if there is none, or if any silo may be of version 1.6,
-    /// which does not validate a reading from another shard.
+    /// Returns the cached clock reading of a shard's leader, and when it arrived. Null if there is none, or if any silo may be of version
+    /// 1.6, which does not validate a reading from another shard.
     /// </summary>
     public (LeaderTime Reading, long At)? Find(string shard) =>
         silos is { AllScale: true, KnowsAll: true } && places.LeaderOf(shard) is { } leader && _heard.TryGetValue(leader, out var heard)

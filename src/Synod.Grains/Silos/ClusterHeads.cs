@@ -1,17 +1,19 @@
 namespace Synod.Grains;
 
-/// <summary>Collects the head (the newest block's height and hash) of each awake shard from all silos.</summary>
+/// <summary>Collects the head (the newest block's height and hash) of each open shard from all silos.</summary>
 internal sealed class ClusterHeads(
     IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, ClusterWrites writes, ClusterPorts ports)
 {
-    // Each silo's complete heads as of the last request, so that the next request needs only the changes.
+    // The heads (newest height and hash) of all shards of each silo, as of the last request. The next request then needs only the changes.
     private volatile Dictionary<SiloAddress, HeadChanges> _known = [];
 
-    /// <summary>This silo's own heads, versioned so that other silos can fetch only the changes.</summary>
+    /// <summary>
+    /// The heads (newest height and hash) of this silo's shards, versioned so that other silos can fetch only the changes.
+    /// </summary>
     public HeadVersions Own { get; } = new(shards.ListRecent);
 
-    /// <summary>Lists the heads of the shards that are awake or falling asleep on any silo.</summary>
-    /// <returns>The heads, and whether any silo lets ledgers sleep, even if this silo does not.</returns>
+    /// <summary>Lists the head (newest height and hash) of each shard that is open on any silo, or is just being closed as idle.</summary>
+    /// <returns>The heads, and whether any silo closes idle ledgers, even if this silo does not.</returns>
     public async Task<(LedShard[] Heads, bool Sleeps)> ListAsync()
     {
         if (silos.HasOlder)

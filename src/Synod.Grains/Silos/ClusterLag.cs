@@ -33,14 +33,16 @@ internal sealed class ClusterLag
             : null);
 
     /// <summary>
-    /// Like <see cref="FindAsync"/>, for a startup probe: it reports only the lags that <see cref="StartupLag"/> says to wait for.
+    /// Like <see cref="FindAsync"/>, for a startup probe: it reports only the lagging silos that are worth waiting for (see
+    /// <see cref="StartupLag"/>).
     /// </summary>
     public async ValueTask<UnavailableException?> FindAtStartupAsync(CancellationToken cancellationToken) =>
         _startup.HasPassed ? null : (await _lag.Ask().Answer.WaitAsync(cancellationToken)).OfStartup?.Problem;
 
     /// <summary>
-    /// Returns the cluster's lags to a silo that asks this one as the <see cref="ClusterPoller"/>. Returns null if they were computed for
-    /// another layout than the caller's, such as the one before the caller joined.
+    /// Tells another silo which silos lag behind their shards. This silo answers as the <see cref="ClusterPoller"/>, which collects that
+    /// for all. Returns null if the result was computed for other active or demoted silos than the caller sees, as before the caller
+    /// joined.
     /// </summary>
     public async Task<ShardLag[]?> AnswerAsync(string layoutOfSilo)
     {

@@ -2,7 +2,8 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Sends and serves the calls between the silos and the <i>poller</i>. In a cluster of more than five silos, the leader of the ledger
-/// directory is the poller. It reads all alarms and asks all silos for their status once, so that not every silo has to.
+/// directory is the poller. It reads all alarms (the stored rows that say when to wake a ledger) and asks all silos for their status once,
+/// so that not every silo has to.
 /// </summary>
 internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, ShardLocations places) : ISleepPeers
 {
@@ -12,7 +13,8 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
 
     private readonly Lock _lock = new();
 
-    // Caches the latest read of the alarms, grouped by the silos that lead or stand by for each alarm's ledger. Guarded by _lock.
+    // Caches the latest read of the alarms, the stored rows that say when to wake a ledger. They are grouped by the silos that are their
+    // ledger's leader or standby. Guarded by _lock.
     private (AlarmShare All, SiloLayout Layout, Task<ILookup<SiloAddress, TimeKey>> BySilo)? _split;
 
     public bool HavePoller => silos.AllScale && silos.Active.Count > MaxSilosWithoutPoller;
@@ -30,7 +32,10 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
         return CallLeaderAsync(new ShardKey(ledger, 0), silo => silo.ServeTimerAsync(ledger, timer.Time)).WaitAsync(stop);
     }
 
-    /// <summary>Calls the poller's silo. Returns the default value if the cluster has no poller, or if the call fails.</summary>
+    /// <summary>
+    /// Calls the poller, the silo that polls on behalf of all others in a large cluster. Returns the default value if the cluster has no
+    /// poller, or if the call fails.
+    /// </summary>
     public async Task<T?> TryAskAsync<T>(Func<ISiloGrain, Task<T?>> ask)
     {
         try
@@ -39,14 +44,14 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
         }
         catch (Exception)
         {
-            // Each caller can do without the poller.
+            // Ignore the failure: each caller has a fallback that does not need the polling silo.
             return default;
         }
     }
 
     /// <summary>
-    /// Selects the alarms of the ledgers that a silo leads or stands by for. Returns all alarms if that silo is the poller itself, or
-    /// disagrees with the poller about the placement.
+    /// Selects the alarms (stored rows that say when to wake a ledger) of the ledgers for which a silo is leader or standby. Returns all
+    /// alarms if that silo is the one that polls them, or disagrees with it about where shards are placed.
     /// </summary>
     public async Task<SiloAlarms> SelectAsync(AlarmShare all, SiloAddress silo, string layoutOfSilo)
     {
@@ -91,7 +96,10 @@ internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, Sha
     }
 }
 
-/// <summary>The serializable form of an <see cref="AlarmShare"/>, which the poller sends to a silo.</summary>
+/// <summary>
+/// The serializable form of an <see cref="AlarmShare"/>: the times at which one silo's ledgers must be woken. The silo that polls those
+/// times for the whole cluster sends it.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("synod.SiloAlarms")]
 internal sealed record SiloAlarms(LedgerName[] Ledgers, Timestamp[] Times, int Overdue)
 {

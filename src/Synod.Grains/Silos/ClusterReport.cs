@@ -34,8 +34,8 @@ internal sealed class ClusterReport(
         var reports = await Task.WhenAll(silos.Possible.OrderBy(member => member.SiloAddress.Endpoint.ToString(), StringComparer.Ordinal)
             .Select(member => AskAsync(member, cancellationToken)));
 
-        // Omit the standbys of sleeping ledgers. Such a standby remains until the next poll of the alarms, and would make its ledger look
-        // as if it had lost its leader.
+        // Omit the standbys of ledgers that were closed as idle. Such a standby keeps running until the next poll of which ledgers are
+        // open, and would make its ledger look as if it had lost its leader.
         var led = reports.SelectMany(report => report.Led, (_, shard) => shard.Key).ToHashSet();
         return Array.ConvertAll(reports, report => report with
         {

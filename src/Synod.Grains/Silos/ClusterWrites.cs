@@ -31,7 +31,10 @@ internal sealed class ClusterWrites
     public async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         TakesWritesHere ? null : await (_poller.HavePoller ? _ofPoller : _question).Ask().Answer.WaitAsync(cancellationToken);
 
-    /// <summary>Like <see cref="CheckAsync"/>, for another silo that asks this one as the <see cref="ClusterPoller"/>.</summary>
+    /// <summary>
+    /// Like <see cref="CheckAsync"/>, but answers another silo. In a large cluster, one silo (the <see cref="ClusterPoller"/>) makes this
+    /// check for all.
+    /// </summary>
     public async Task<UnavailableException?> AnswerAsync() => TakesWritesHere ? null : await _question.Ask().Answer;
 
     /// <summary>Lists the shards that this silo and all others lead. It omits other silos that are demoted or do not respond.</summary>
@@ -43,7 +46,8 @@ internal sealed class ClusterWrites
 
     private static bool IsOfLedger(LedShard shard) => shard.Key != ShardKey.Directory;
 
-    // Returns null if the poller does not respond, since the ledgers that its silo leads may still accept writes.
+    // Asks the poller, the silo that checks for all, why no ledger accepts writes. Returns null if the poller does not respond, since the
+    // ledgers that it leads may still accept writes.
     private async Task<UnavailableException?> AskPollerAsync() =>
         (await _poller.TryAskAsync(poller => poller.WhyNoWritesAsync().WaitAsync(Timeouts.SiloReport, _time)))?.Exception;
 
@@ -63,7 +67,7 @@ internal sealed class ClusterWrites
         }
         catch (Exception)
         {
-            // The silo may be gone, and other silos will then lead its shards soon. Report none for it.
+            // The silo may be gone, and other silos will then lead its shards soon. Report no shards for it.
             return [];
         }
     }

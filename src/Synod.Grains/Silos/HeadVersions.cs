@@ -1,8 +1,11 @@
 namespace Synod.Grains;
 
-/// <summary>Versions the heads of this silo's shards, so that another silo that polls them each second receives only the changes.</summary>
+/// <summary>
+/// Versions the heads (newest height and hash) of this silo's shards, so that another silo that polls them each second receives only the
+/// changes.
+/// </summary>
 /// <param name="list">
-/// Returns the current heads, and whether ledgers sleep on this silo. A ledger that is falling asleep may be listed twice.
+/// Returns the current heads, and whether this silo closes idle ledgers. A ledger that is just being closed may be listed twice.
 /// </param>
 internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
 {
@@ -10,7 +13,8 @@ internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
 
     private readonly Lock _lock = new();
 
-    // All guarded by _lock. A caller whose version is before _oldest gets all heads.
+    // All guarded by _lock. _gone has the last heads of the shards that have left this silo. A caller whose version is before _oldest gets
+    // all heads, and not only the changes.
     private readonly Queue<(LedShard Head, long Version)> _gone = [];
     private Dictionary<ShardKey, (LedShard[] Heads, long Version)> _shards = [];
     private long _version;
@@ -57,13 +61,13 @@ internal sealed class HeadVersions(Func<(LedShard[] Heads, bool Sleeps)> list)
     }
 }
 
-/// <summary>The difference between two versions of a silo's heads.</summary>
+/// <summary>The difference between two versions of the heads (newest height and hash) of a silo's shards.</summary>
 /// <param name="Version">The newer version.</param>
 /// <param name="Heads">The heads of the shards that have changed.</param>
 /// <param name="Gone">
 /// The last heads of the shards that have left the silo; null if <see cref="Heads"/> has all heads, and not only the changed ones.
 /// </param>
-/// <param name="Sleeps">True if ledgers sleep on that silo.</param>
+/// <param name="Sleeps">True if that silo closes idle ledgers.</param>
 [GenerateSerializer, Immutable, Alias("synod.HeadChanges")]
 internal sealed record HeadChanges(long Version, LedShard[] Heads, LedShard[]? Gone, bool Sleeps)
 {

@@ -16,11 +16,11 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
     public UnavailableException Problem => new(
         UnavailableReason.Starting, string.Create(CultureInfo.InvariantCulture, $"{Silo} has read {Height} of {Tip} blocks of {Shard}."));
 
-    /// <summary>Finds the lags in the reports of all silos.</summary>
+    /// <summary>Finds the leaders and standbys that lag behind their shard, from the reports of all silos.</summary>
     /// <param name="holdersOf">The addresses of a shard's leader and of its standby.</param>
     /// <remarks>
-    /// A shard that has just woken, or that needs an operator, is never reported as lagging. Otherwise a steady stream of waking ledgers,
-    /// or one damaged ledger, would hold up a rolling update forever.
+    /// A shard that was just reopened after being idle, or that needs an operator, is never reported as lagging. Otherwise a steady stream
+    /// of reopened ledgers, or one damaged ledger, would hold up a rolling update forever.
     /// </remarks>
     public static ShardLag[] In(IReadOnlyList<ProcessStatus> reports, Func<ShardKey, IEnumerable<string>> holdersOf) =>
     [
@@ -43,8 +43,8 @@ internal sealed record ShardLag(ShardKey Shard, string Silo, ulong Height, ulong
 /// <summary>Decides which lagging silos a silo's startup probe waits for. Do not call <see cref="Note"/> concurrently.</summary>
 internal sealed class StartupLag(TimeProvider time)
 {
-    // The probe stops waiting for a silo that makes no progress for this long. Otherwise one damaged index would fail the probes of all
-    // restarted silos.
+    // The startup probe stops waiting for a lagging silo that makes no progress for this long. Otherwise one damaged index would fail the
+    // probes of all restarted silos.
     private static readonly TimeSpan MaxStall = TimeSpan.FromMinutes(2);
 
     // When each lagging silo was first seen at its present height.
@@ -53,7 +53,7 @@ internal sealed class StartupLag(TimeProvider time)
     /// <summary>Becomes true at the first check that finds no lag to wait for, and then stays true.</summary>
     public bool HasPassed { get; private set; }
 
-    /// <summary>Returns a lag to wait for; null if there is none.</summary>
+    /// <summary>Records the lagging silos, and returns one that the startup probe must wait for; null if there is none.</summary>
     public ShardLag? Note(ShardLag[] lags)
     {
         _since = lags.ToDictionary(PlaceOf, lag => _since.GetValueOrDefault(PlaceOf(lag), time.GetTimestamp()));

@@ -4,9 +4,9 @@ namespace Synod.Grains;
 /// Fails the start of a silo whose store or protocol version conflicts with that of an active silo. Marks any other silo as ready.
 /// </summary>
 /// <remarks>
-/// It checks twice. The first check comes before the silo joins, so that a refused silo leaves no trace. But it misses a silo that joins at
-/// the same time, and cannot wait for one that has crashed. The second check is complete: silos become active one after the other, so of
-/// two the later one sees the earlier one, and Orleans declares an unresponsive silo dead.
+/// It checks twice. The first check comes before the silo joins, so that a refused silo leaves no trace. But that check misses a silo that
+/// joins at the same time, and cannot wait for a crashed silo to be declared dead. The second check is complete: silos become active one
+/// after the other, so the later of two silos sees the earlier one, and Orleans declares an unresponsive silo dead.
 /// </remarks>
 internal sealed class SiloAdmission(LedgerSilos silos, SiloReadiness readiness) : ILifecycleParticipant<ISiloLifecycle>
 {

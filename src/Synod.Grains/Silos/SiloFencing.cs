@@ -6,7 +6,8 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Runs the silo's <see cref="Runtime.Fencing"/>, which asks the read replicas whether one was promoted to replace this cluster. The silo's
-/// shards take no command until the first check is over. A fenced silo stops, unless it also hosts an application's grains.
+/// shards take no command until the first check is over. If a replica was promoted, the silo stops, unless it also hosts an application's
+/// grains.
 /// </summary>
 internal sealed class SiloFencing
 {
@@ -37,19 +38,22 @@ internal sealed class SiloFencing
             : null;
     }
 
-    /// <summary>Null for a store that has no read replicas.</summary>
+    /// <summary>
+    /// The check of whether a read replica was promoted to replace this cluster; null for a store that has no read replicas.
+    /// </summary>
     public Fencing? Fencing { get; }
 
     public UnavailableException? Fence => Fencing?.Fence;
 
     /// <summary>
-    /// Completes when the silo may join: the first check of the read replicas is over, or cannot go on without the cluster. Joining earlier
-    /// would move shards to a silo that may still have to wait for an unresponsive replica.
+    /// Completes when the silo may join: the first check of whether a read replica was promoted is over, or cannot go on without the
+    /// cluster. Joining earlier would move shards to a silo that may still have to wait for an unresponsive replica.
     /// </summary>
     public Task Started => Task.WhenAny(Fencing?.Asked ?? Task.CompletedTask, _needsCluster.Task);
 
     /// <summary>
-    /// Waits for the first check of the read replicas. Returns why this silo's shards must refuse commands; null if they may take them.
+    /// Waits for the first check of whether a read replica was promoted to replace this cluster. Returns why this silo's shards must refuse
+    /// commands; null if they may take them.
     /// </summary>
     public async ValueTask<UnavailableException?> FindRefusalAsync(CancellationToken cancellationToken)
     {

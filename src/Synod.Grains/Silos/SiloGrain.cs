@@ -17,12 +17,13 @@ internal interface ISiloGrain : IGrainWithStringKey
     Task<LedShard[]> LedAsync();
 
     /// <summary>
-    /// Returns the silo's <see cref="SiloShards.ListRecent"/>, in clusters that still have silos of version 1.5 or 1.6.
-    /// <c>CompleteAfter</c> is 0 unless ledgers sleep on the silo.
+    /// Returns the newest height and hash of the silo's shards (<see cref="SiloShards.ListRecent"/>). Only clusters that still have silos
+    /// of version 1.5 or 1.6 use it. <c>CompleteAfter</c> is 0 unless the silo closes idle ledgers.
     /// </summary>
     /// <remarks>
-    /// If ledgers sleep, <c>CompleteAfter</c> is just below <see cref="Timestamp.Max"/>. A caller of version 1.5 reads the stored heads for
-    /// any time before it, and would treat the maximum itself as a missing response.
+    /// If the silo closes idle ledgers, <c>CompleteAfter</c> is just below <see cref="Timestamp.Max"/>. That makes a caller of version 1.5
+    /// always read the stored heads too, as it does for any time before <c>CompleteAfter</c>. The maximum itself would mean "no response"
+    /// to that caller.
     /// </remarks>
     [Alias("recent")]
     Task<(LedShard[] Heads, Timestamp CompleteAfter)> RecentAsync();
@@ -32,15 +33,16 @@ internal interface ISiloGrain : IGrainWithStringKey
     Task<Heartbeat> BeatAsync(Heartbeat beat, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Returns the heads that have changed on the silo since a version. This method and those below were added in 1.7, so call them only if
-    /// <see cref="LedgerSilos.AllScale"/> is true.
+    /// Returns the shards' heads (newest height and hash) that have changed on the silo since a version. This method and those below were
+    /// added in 1.7, so call them only if <see cref="LedgerSilos.AllScale"/> is true.
     /// </summary>
     [Alias("heads-after")]
     Task<HeadChanges> HeadsAfterAsync(long version);
 
     /// <summary>
-    /// Asks the poller for the alarms of the ledgers that the calling silo leads or stands by for. Returns null if the called silo declines
-    /// to poll for it. The timeout is long because reading all alarms may take a minute.
+    /// Returns the alarms (stored rows that say when to wake a ledger) of the ledgers for which the calling silo is leader or standby. The
+    /// called silo is the one that polls the alarms for all. Returns null if the called silo declines to poll for it. The timeout is long
+    /// because reading all alarms may take a minute.
     /// </summary>
     [Alias("share-alarms"), ResponseTimeout("00:01:10")]
     Task<SiloAlarms?> ShareAlarmsAsync(SiloAddress silo, string layout);

@@ -13,7 +13,9 @@ internal record struct ProcessStatusSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.Copies")]
 internal record struct CopiesSurrogate(int[] Numbers, bool SurviveALoss, string Verdict);
 
-/// <summary>A nullable form of <see cref="UnavailableException"/>. A converter cannot send a null exception.</summary>
+/// <summary>
+/// A nullable form of <see cref="UnavailableException"/>. It is needed because an Orleans converter cannot serialize a null exception.
+/// </summary>
 [GenerateSerializer, Immutable, Alias("synod.Trouble")]
 internal record struct Trouble(UnavailableReason Reason, string Message)
 {

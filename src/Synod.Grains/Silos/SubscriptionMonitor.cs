@@ -4,8 +4,8 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Polls the status of every event subscription in the cluster, including those that only other silos host, and turns failures into health
-/// warnings of this silo. A silo with subscriptions names their <see cref="IWatchGrain"/> in its manifest, so a cluster without
-/// subscriptions makes no call.
+/// warnings of this silo. A silo with subscriptions advertises in its manifest the <see cref="IWatchGrain"/> that reports their status, so
+/// a cluster without subscriptions makes no call.
 /// </summary>
 internal sealed class SubscriptionMonitor(
     IGrainFactory grains, IClusterManifestProvider manifests, IClusterMembershipService members, ILocalSiloDetails here)

@@ -30,8 +30,8 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
             return new StoredSlot(Decode(record), new SlotVersion(state.ETag));
         }
 
-        // A conflict showed that the row existed, so its absence is an error. This happens if the table is gone: every write then
-        // conflicts, and every read finds nothing.
+        // An earlier write conflict implied that the row exists, so not finding it now is an error. This happens if the table is gone:
+        // every write then conflicts, and every read finds nothing.
         if (_hasSeenConflict)
         {
             throw new StoreException($"The votes of {key} have disappeared. Check that their table still exists.");

@@ -95,7 +95,7 @@ internal readonly record struct SlotGrainKey(ShardKey Shard, int Acceptor, Slot 
     /// <exception cref="FormatException">The text is not a slot grain's key.</exception>
     public static SlotGrainKey Parse(string text)
     {
-        // The fifth range would get any excess.
+        // A key has four parts. The fifth range is there to detect a key with too many.
         Span<Range> parts = stackalloc Range[5];
         var key = text.AsSpan();
         if (key.Split(parts, '/') != 4)

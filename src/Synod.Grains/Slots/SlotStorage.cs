@@ -12,8 +12,8 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
     /// <summary>The name of a slot's grain state. In Azure tables it is the row key.</summary>
     public const string StateName = "vote";
 
-    // Part of every stored key. It differs from the grain's type name, which has a prefix so that it cannot collide with a grain type of
-    // the host application.
+    // The type name in every stored vote's key. It differs from the slot grain's real type name, which has a prefix so that it cannot
+    // collide with a grain type of the host application.
     private const string StoredType = "slot";
 
     /// <summary>The id under which a storage keeps a slot's state.</summary>
@@ -50,7 +50,9 @@ public sealed class SlotVotes
         }
     }
 
-    /// <summary>The state that is to be written. It is encoded only for a storage that asks for the <see cref="Record"/>.</summary>
+    /// <summary>
+    /// The promise and vote to write, as an object. They are encoded into bytes only if a storage reads <see cref="Record"/>.
+    /// </summary>
     internal SlotState? Decoded => _decoded;
 
     internal static SlotVotes Of(SlotState state) => new() { _decoded = state };

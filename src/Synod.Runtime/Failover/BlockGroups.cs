@@ -2,7 +2,7 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Gathers a shard's small blocks, so that one call pushes many to its standby. A group that never fills is never pushed: the standby reads
-/// it at its next poll. Any thread may use it.
+/// those blocks at its next poll of the acceptors. This class is thread-safe.
 /// </summary>
 /// <param name="push">Starts sending consecutive blocks, given the height of the first. It must not block.</param>
 internal sealed class BlockGroups(Action<ulong, ReadOnlyMemory<byte>[]> push, TimeProvider time)

@@ -8,8 +8,8 @@ internal sealed partial class FailoverRule
 
     /// <summary>The silos whose silence makes this one report that it is not ready, so that its clients go elsewhere.</summary>
     /// <remarks>
-    /// A leading neighbour that is only slow counts too, once it has not responded for ten ticks and for the timeout. The exception is a
-    /// full list of demoted silos, which forces that neighbour to stay a leader.
+    /// A neighbour that leads shards and is only slow counts too, once it has not responded for ten ticks and for the timeout. It does not
+    /// count while the list of demoted silos is full, since that neighbour then has to stay a leader.
     /// </remarks>
     internal string[] ToReportUnready
     {
@@ -26,27 +26,30 @@ internal sealed partial class FailoverRule
     }
 
     /// <summary>
-    /// The silent leaders for whose shards this silo refuses calls: those that it cannot demote, or has failed to demote for four timeouts.
+    /// The unresponsive leaders for whose shards this silo refuses calls. If this silo is demoted itself, that is all of them. Otherwise it
+    /// is those that are still not demoted after four timeouts.
     /// </summary>
     internal string[] ToRefuseCallsFor => IsDemoted ? SilentLeaders : [.. SilentLeaders.Where(silo => _peers[silo].Missed > LongTimeout)];
 
-    // True if at least half of the silos respond. A silo that reaches fewer is probably itself cut off, so it accuses no other, as with
-    // Raft's pre-vote.
+    // True if at least half of the silos respond. A silo that reaches fewer is probably itself cut off, so it demotes no other silo, as
+    // with Raft's pre-vote.
     private bool ReachesHalf => 2 * _peers.Values.Count(peer => !IsResponsive(peer)) <= _others.Length + 1;
 
     private bool MayAccuseSoon => OtherLeaders.Any(one => one.Value.Failures > 0 || one.Value.Missed > BeatPeriod + 1);
 
-    // The silent leaders to demote now. On the ring, a roll call (a heartbeat to every silo) must have begun during the silence. An earlier
-    // one does not show whether the leader or this silo is cut off.
+    // The unresponsive leaders to demote now. In a large cluster, where silos watch only their neighbours on a ring, this silo must first
+    // have sent a heartbeat to every silo (a roll call) since the leader fell silent. An earlier roll call does not show whether the leader
+    // or this silo is cut off.
     private string[] ToAccuse =>
         IsOnRing ? [.. SilentLeaders.Where(silo => HasRollCall && _peers[silo].MissesRollCall)] : [.. SilentLeaders.Take(1)];
 
     private string[] SilentLeaders => LeadersSilentFor(AccusationTimeout);
 
-    // A full list can demote a silo only by letting another faulty silo lead again. So an accusation then waits longer.
+    // The ticks of silence after which this silo demotes a leader. It is longer while the list of demoted silos is full, because a demotion
+    // then lets another faulty silo lead again.
     private int AccusationTimeout => IsListFull && !IsDemoted ? LongTimeout : TimeoutTicks;
 
-    // The watched silos that are not demoted.
+    // The silos that get heartbeats from this one and that are not demoted.
     private IEnumerable<KeyValuePair<string, Peer>> OtherLeaders =>
         Demoted.Length == 0 ? _peers : _peers.ExceptBy(Demoted.Select(one => one.Silo), peer => peer.Key);
 
@@ -54,10 +57,10 @@ internal sealed partial class FailoverRule
 
     /// <summary>Rule 1: demotes the leaders that have been silent for the timeout.</summary>
     /// <param name="hasQuorum">
-    /// True if this silo reaches a majority of the acceptors. Otherwise it accuses no silo: it might demote a healthy one, and take over
+    /// True if this silo reaches a majority of the acceptors. Otherwise it demotes no silo: it might demote a healthy one, and take over
     /// shards that it cannot lead.
     /// </param>
-    /// <returns>True if the rule applies, even if the list had no room.</returns>
+    /// <returns>True if the rule applies, even if the list of demoted silos had no room.</returns>
     private bool TryAccuse(bool hasQuorum)
     {
         var accused = ToAccuse;
@@ -71,7 +74,8 @@ internal sealed partial class FailoverRule
         return true;
     }
 
-    // The roll call begins one tick before the timeout, so that it does not delay the accusation.
+    // In a large cluster, sends a heartbeat to every silo (a roll call) before a silent leader is demoted. The roll call begins one tick
+    // before the timeout, so that it does not delay the demotion.
     private void CallRollBeforeAccusing(bool hasQuorum)
     {
         if (!IsOnRing || IsDemoted)
@@ -79,7 +83,7 @@ internal sealed partial class FailoverRule
             return;
         }
 
-        // Without a quorum this silo cannot accuse, so it does not repeat a roll call.
+        // Without a majority of the acceptors this silo cannot demote a leader. So it then does not repeat its heartbeat to every silo.
         if (OtherLeaders.Any(one => IsAboutToBeSilent(one.Value) && (hasQuorum || !one.Value.MissesRollCall)))
         {
             CallRoll();

@@ -1,31 +1,36 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Rule 4: silos that lack a majority of the acceptors are left out of the placement. Such a silo may not be able to read the membership
-/// table either. So it only reports its outage, and a silo with a majority decides to leave it out. A whole zone can be cut off at once,
-/// so these silos take no place in the list of rule 3.
+/// Rule 4: a silo that cannot reach a majority of the acceptors is "left out", which means that it gets no shards. Such a silo may not be
+/// able to read the membership table either. So it only reports its outage, and a silo with a majority decides to leave it out. These silos
+/// do not count toward the limit on demoted silos (rule 3), because a whole zone can be cut off at once.
 /// </content>
 internal sealed partial class FailoverRule
 {
-    // Heartbeats carry the end of an outage for this many ticks after this silo has learned of it, or has met a silo that has not.
-    // That is long enough to cross the ring, and keeps the heartbeats of a healthy cluster empty.
+    // For how many ticks this silo's heartbeats announce that a silo's outage has ended. The count starts when this silo learns of the end,
+    // or meets a silo that has not. It is long enough for the news to reach all silos, and the limit keeps outages out of a healthy
+    // cluster's heartbeats.
     private const int TicksToSpreadEnd = 100;
 
-    // How long a silo must lack a majority before it is left out. It is longer than another silo needs to notice and report the same
-    // outage, and longer than the cut-off silo needs to notice that the outage has ended.
+    // How long a silo must lack a majority of the acceptors before it loses its shards. It is longer than another silo needs to notice and
+    // report the same outage, and longer than the cut-off silo needs to notice that the outage has ended.
     private static readonly TimeSpan CutOffAfter = TimeSpan.FromSeconds(20);
 
-    // The newest outage of this silo and of each other active one, with the tick at which this silo learned of it.
+    // The newest outage (a time without a majority of the acceptors) of this silo and of each other active one, with the tick at which this
+    // silo learned of it.
     private readonly SortedDictionary<string, (SiloOutage Outage, long At)> _outages = new(StringComparer.Ordinal);
 
-    // The last tick in which this silo lacked a majority.
+    // The last tick in which this silo lacked a majority of the acceptors.
     private long _lackedAt;
 
-    // For how many ticks in a row this silo has lacked a majority while a neighbour had one. Counted only while a silo before 1.9 is
-    // active.
+    // For how many ticks in a row this silo has lacked a majority of the acceptors while a neighbour had one. Counted only while a silo
+    // before 1.9 is active.
     private int _ticksCutOff;
 
-    /// <summary>True while all active silos support rule 4. A silo before version 1.9 would still place shards on a cut-off silo.</summary>
+    /// <summary>
+    /// True while all active silos support rule 4, which takes all shards from a silo that lacks a majority of the acceptors. A silo before
+    /// version 1.9 would still place shards there.
+    /// </summary>
     internal bool AllLeaveOut
     {
         get;
@@ -40,8 +45,8 @@ internal sealed partial class FailoverRule
     }
 
     /// <summary>
-    /// True if this silo is left out of the placement for lacking a majority of the acceptors. That holds even if its view of the
-    /// membership is too old to name a silo that takes over.
+    /// True if this silo gets no shards because it lacks a majority of the acceptors. That holds even if this silo's view of the cluster is
+    /// so old that it knows no silo that could take over.
     /// </summary>
     internal bool IsLeftOut => OwnOutage.Stage is OutageStage.LeftOut;
 
@@ -54,8 +59,8 @@ internal sealed partial class FailoverRule
         .Select(one => one.Outage);
 
     /// <summary>
-    /// Rule 4: reports an outage if this silo lacks a majority of the acceptors. Otherwise it decides whether to leave out the silos that
-    /// have reported one.
+    /// Rule 4: reports an outage if this silo lacks a majority of the acceptors. Otherwise it decides whether to take the shards from the
+    /// silos that have reported an outage.
     /// </summary>
     private void TickOutages(bool lacksMajority)
     {
@@ -82,8 +87,8 @@ internal sealed partial class FailoverRule
 
     private void JudgeOutages()
     {
-        // This silo has a majority again, so its own outage ends at once. If it was already left out, it must first serve a probation,
-        // unless no other silo can lead.
+        // This silo has a majority again, so its own outage ends at once. But if it has already lost its shards, it must first stay healthy
+        // for a while (its probation), unless no other silo can lead.
         if (OwnOutage.Stage is OutageStage.Reported || LeftOut.Length > _others.Length)
         {
             EndOutage();
@@ -98,20 +103,22 @@ internal sealed partial class FailoverRule
             }
         }
 
-        // Send a heartbeat to every silo. Cut-off silos cannot see changes of the membership, so on their outdated ring they may have only
-        // each other as neighbours.
+        // Send a heartbeat to every silo. The usual heartbeats between neighbours may not reach the cut-off silos: those cannot see changes
+        // of the membership, and may have only each other as neighbours.
         if (lasting.Length > 0 && _rollCallAt is null)
         {
             CallRoll();
         }
     }
 
-    // Only the time in which this silo had a majority counts. After an outage of all silos, the first one to recover would otherwise
-    // leave out all others, and have to open every ledger.
+    // True if another silo's outage has lasted long enough to take its shards away. Only the time in which this silo had a majority of the
+    // acceptors counts. After an outage of all silos, the first one to recover would otherwise take all shards, and have to open every
+    // ledger.
     private bool HasLasted(long reportedAt) => _ticks - Math.Max(reportedAt, _lackedAt) >= CutOffAfter / tick;
 
-    // True if a cut-off silo occupies a place on the full list of demoted silos while a leader is silent. Rule 3 would let the cut-off silo
-    // lead again in exchange for that leader. Leaving it out early frees its place instead, and moves no shard.
+    // True if a silo without a majority of the acceptors should be left out of the placement early, to free its place on the full list of
+    // demoted silos. The place is needed for a leader that has fallen silent. Otherwise the cut-off silo would lead again, in exchange for
+    // that leader. Freeing the place moves no shard.
     private bool HoldsNeededPlace(string silo) => IsListFull && Newest.Has(silo) && LeadersSilentFor(TimeoutTicks).Length > 0;
 
     private void EndOutage()
@@ -125,21 +132,22 @@ internal sealed partial class FailoverRule
     }
 
     /// <summary>
-    /// Replaces rule 4 while a silo before version 1.9 is active. That silo knows only the list of demoted silos, so cut-off silos are put
-    /// on the list as far as they fit.
+    /// Demotes silos that lack a majority of the acceptors, while a silo before version 1.9 is active. That older silo does not know rule
+    /// 4, which handles them separately. So they are put on the ordinary list of demoted silos, as far as they fit.
     /// </summary>
     /// <returns>True if there was a cut-off silo to demote, even if the list had no room.</returns>
     private bool TryDemoteCutOffBesideOlder()
     {
-        // One successor suffices here, unlike in rule 2: the silos of a zone are cut off together, and can lead nothing.
+        // This silo steps down as soon as one neighbour can take over. Rule 2 would require more, but the silos of a zone are cut off
+        // together, and can lead nothing.
         if (_ticksCutOff >= CutOffAfter / tick && Neighbours.Any(peer => peer.IsSuccessor))
         {
             Demote([self], Demotion.NoMajority, mayReturn: one => IsSuccessor(one) || LeadsOnlyBadly(one));
             return true;
         }
 
-        // The older silo may have joined after some silos were left out. Those cannot read the membership table, and may never learn of the
-        // older silo, so this silo puts them on the list.
+        // A silo before version 1.9 may have joined after some cut-off silos had lost their shards. The cut-off silos cannot read the
+        // membership table, and may never learn that it has joined. So this silo puts them on the list of demoted silos.
         if (!AllLeaveOut && _listed.Length < MaxDemoted && LeftOut.Where(silo => !Newest.Has(silo)).ToArray() is [_, ..] cutOff)
         {
             Demote(cutOff, Demotion.NoMajority, mayReturn: _ => false);
@@ -149,7 +157,8 @@ internal sealed partial class FailoverRule
         return false;
     }
 
-    // A slow silo, or one with a wrong clock, is a better leader than one without a majority.
+    // True if a demoted silo responds, and is only slow or has a wrong clock. It is then a better leader than a silo without a majority of
+    // the acceptors.
     private bool LeadsOnlyBadly(Demotion demotion) => demotion.Cause is DemotionCause.Slow or DemotionCause.WrongClock
         && _peers.TryGetValue(demotion.Silo, out var peer) && IsResponsive(peer);
 
@@ -186,8 +195,8 @@ internal sealed partial class FailoverRule
         _ownRevision = Revision;
     }
 
-    // Returns all demoted silos: those on the list and those that are left out. If that would leave no leader, the silos on the list lead
-    // again, since a silo with a fault leads better than one without a majority.
+    // Returns all demoted silos: those on the shared list, and those that are left out for lacking a majority of the acceptors. If that
+    // would leave no leader, the silos on the list lead again, since a silo with a fault leads better than one without a majority.
     private Demotion[] AddLeftOut(string[] leftOut)
     {
         if (leftOut.Length == 0 || leftOut.Length > _others.Length)

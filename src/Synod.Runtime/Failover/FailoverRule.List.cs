@@ -3,28 +3,31 @@ namespace Synod.Runtime;
 /// <content>Rule 3: the list of demoted silos has at most half of the silos, so that the others can carry the load.</content>
 internal sealed partial class FailoverRule
 {
-    // The entries of the newest list that are in force: those of active silos that are not left out. Empty if they are more than half
-    // of the cluster, as after the loss of other silos.
+    // The entries of the newest list of demoted silos that are in force. That excludes inactive silos, and those that get no shards anyway
+    // for lacking a majority of the acceptors. Empty if the rest are more than half of the cluster, as after the loss of other silos.
     private Demotion[] _listed = [];
 
     /// <summary>The newest list of demoted silos that this silo has made or received.</summary>
     public Demotions Newest { get; private set; } = new(0, []);
 
     /// <summary>
-    /// The active silos that lead no shard: those on the <see cref="Newest"/> list, and those that are left out for lacking a majority
-    /// (rule 4).
+    /// The active silos that lead no shard: those on the <see cref="Newest"/> list, and those that are left out for lacking a majority of
+    /// the acceptors (rule 4).
     /// </summary>
     public Demotion[] Demoted { get; private set; } = [];
 
     /// <summary>True if this silo is demoted.</summary>
     public bool IsDemoted => Demoted.Any(one => one.Silo == self);
 
-    /// <summary>Grows with each change of the list or of an outage. The host then sends heartbeats at once.</summary>
+    /// <summary>
+    /// A counter that grows with each change of the list of demoted silos, or of a silo's outage. The host then sends heartbeats at once.
+    /// </summary>
     internal long Revision { get; private set; }
 
     private int MaxDemoted => (_others.Length + 1) / 2;
 
-    // A silo that is demoted only because it has just started does not count, since it gives up its place to a silo with a fault.
+    // True if the list of demoted silos has reached its limit. A silo that is demoted only because it has just started does not count,
+    // since it gives up its place to a silo with a fault.
     private bool IsListFull => _listed.Count(one => !HasJustStarted(one)) >= MaxDemoted;
 
     /// <summary>Replaces this silo's list of demoted silos with the given list, if that is newer.</summary>
@@ -43,8 +46,8 @@ internal sealed partial class FailoverRule
     private static bool HasJustStarted(Demotion demotion) => demotion.Cause is DemotionCause.JustStarted;
 
     /// <summary>
-    /// Rule 3: adds as many of the silos to the list as fit. If the list is full, only the first silo is added, and only if a demoted silo
-    /// can lead again in exchange.
+    /// Rule 3: adds as many of the silos to the list of demoted silos as fit. If the list is full, only the first silo is added, and only
+    /// if a demoted silo can lead again in exchange.
     /// </summary>
     /// <param name="mayReturn">Selects the demoted silos that may lead again in that exchange.</param>
     private void Demote(string[] silos, string reason, Func<Demotion, bool> mayReturn)

@@ -6,29 +6,35 @@ namespace Synod.Runtime;
 /// </content>
 internal sealed partial class FailoverRule
 {
-    /// <summary>The ticks of a first probation. It is twenty timeouts, so that a brief recovery moves no shard back.</summary>
+    /// <summary>
+    /// The length in ticks of a first probation, the time for which a demoted silo must stay healthy before it leads again. It is twenty
+    /// timeouts, so that a brief recovery moves no shard back.
+    /// </summary>
     public const int MinProbation = 100;
 
-    // Each relapse doubles the probation. The cap lets a repaired silo return within minutes.
+    // The longest probation, the time for which a demoted silo must stay healthy. The probation doubles whenever a silo is demoted again
+    // soon after its return. This cap lets a repaired silo return within minutes.
     private const int MaxProbation = 32 * MinProbation;
 
-    // A demotion within this many ticks after a return is a relapse.
+    // If a silo is demoted again within this many ticks after it has resumed leading, its next wait as a demoted silo is twice as long.
     private const int RelapseTicks = 3 * MinProbation;
 
     // A demoted silo offers to take over shards only after this many healthy ticks. It seems healthy for a moment after it has stopped
     // leading a shard and before it starts the standby, and that moment must not count.
     private const int TicksBeforeTakingOver = 4 * MinTimeout;
 
-    // Demoted silos end their probations this many ticks apart, so that one silo's new list reaches the next silo first.
+    // Demoted silos resume leading this many ticks apart. Each publishes a new list of demoted silos when it resumes, and that list must
+    // reach the next silo before its turn.
     private const int TicksBetweenReturns = 3;
 
-    // A starting silo needs about this long to connect to the others.
+    // How long a starting silo stays demoted. It needs about this long to connect to the others.
     private static readonly TimeSpan ProbationAfterStart = TimeSpan.FromSeconds(2);
 
-    // A start is no fault, so its probation ends even if the silo is not healthy. Rule 2 then applies as to any other silo.
+    // The longest time that a silo stays demoted for having just started, even if it is not healthy by then. After that it demotes itself
+    // for a fault like any other silo (rule 2).
     private static readonly TimeSpan MaxProbationAfterStart = TimeSpan.FromSeconds(10);
 
-    // The length of the current or the last probation, and the healthy ticks in a row that this silo has had in it.
+    // The ticks for which this silo must stay healthy to end its current or last demotion, and how many in a row it has had.
     private int _probation = MinProbation;
     private int _healthyTicks;
     private long? _returnedAt;
@@ -49,7 +55,7 @@ internal sealed partial class FailoverRule
 
     private bool HasJustReturned => _returnedAt is { } at && _ticks - at < _probation;
 
-    /// <summary>Demotes this silo for a short probation, before its first tick. It does nothing if the list is full.</summary>
+    /// <summary>Demotes this silo for a short time, before its first tick. It does nothing if the list of demoted silos is full.</summary>
     /// <param name="others">The active silos.</param>
     public void StandBy(IReadOnlyCollection<string> others)
     {
@@ -61,8 +67,8 @@ internal sealed partial class FailoverRule
         }
     }
 
-    // If no other silo is left, this silo leads anyway, so remove its "just started" entry. The entry would otherwise apply again when the
-    // next silo joins, and take the place on the list that the new silo needs.
+    // If no other silo is left, this silo leads anyway, so remove its "just started" entry from the list of demoted silos. The entry would
+    // otherwise apply again when the next silo joins, and take the place on the list that the new silo needs.
     private void StopStandingByIfAlone()
     {
         if (_others.Length == 0 && Newest.Silos.Any(one => one.Silo == self && HasJustStarted(one)))
@@ -71,7 +77,8 @@ internal sealed partial class FailoverRule
         }
     }
 
-    // Starts or ends this silo's probation if a new list adds or removes this silo. Called before that list replaces the newest one.
+    // Starts or ends this silo's probation (its wait as a demoted silo) if a new list of demoted silos adds or removes this silo. It is
+    // called before the new list is adopted.
     private void AdjustProbationTo(Demotions list)
     {
         if (list.Has(self) && !Newest.Has(self))
@@ -83,7 +90,8 @@ internal sealed partial class FailoverRule
             _returnedAt = _ticks;
         }
 
-        // This silo's place in the list may have changed, so the wait for its turn to return begins again.
+        // This silo's position in the list of demoted silos may have changed. Silos resume leading in that order, so the wait for its turn
+        // begins again.
         if (IsOnRing)
         {
             _healthyTicks = Math.Min(_healthyTicks, _probation);
@@ -97,7 +105,9 @@ internal sealed partial class FailoverRule
         _probation = hasRelapsed ? Math.Min(2 * _probation, MaxProbation) : MinProbation;
     }
 
-    /// <summary>Rule 5: counts one tick of the probation. At the end of the probation, this silo leads again.</summary>
+    /// <summary>
+    /// Rule 5: counts one tick of the probation, the time for which a demoted silo must stay healthy. At its end, this silo leads again.
+    /// </summary>
     private void ServeProbation()
     {
         var reachesLeaders = LeadersSilentFor(TimeoutTicks).Length == 0;
@@ -106,12 +116,13 @@ internal sealed partial class FailoverRule
         var isAfterStart = _listed.Any(one => one.Silo == self && HasJustStarted(one));
         var endsStandingBy = isAfterStart && (!reachesLeaders || _ticks >= MaxProbationAfterStart / tick);
 
-        // On the ring, silos end their probations in the order of the list. If several published a list at once, only one list would win,
-        // and the other silos would be demoted again as if they had relapsed.
+        // In a large cluster, demoted silos resume leading one after the other, in the order of their list. Each publishes a new list
+        // without itself. If several did so at once, only one list would win, and the other silos would count as demoted a second time.
         var turn = IsOnRing ? TicksBetweenReturns * Math.Max(0, Array.FindIndex(Demoted, one => one.Silo == self)) : 0;
         var hasServed = _healthyTicks >= _probation + turn;
 
-        // On the ring, only a roll call shows that this silo also reaches the leaders that are not its neighbours.
+        // In a large cluster this silo watches only its neighbours. So it needs a roll call, a heartbeat to every silo, to show that it
+        // reaches the other leaders too.
         var reachesAll = !IsOnRing || (HasRollCall && !OtherLeaders.Any(one => one.Value.MissesRollCall));
         if ((hasServed && reachesAll) || endsStandingBy)
         {

@@ -1,16 +1,19 @@
 namespace Synod.Runtime;
 
 /// <content>
-/// Keeps an outage of the storage that all silos share from demoting a silo. A leader whose write hangs cannot tell whether the others
-/// are cut off too, and an idle silo would offer to take over without knowing. So the leader withdraws its own offer long before its
-/// write fails. The others then probe the acceptors, and withdraw theirs if that hangs too.
+/// Prevents demotions during an outage of the storage that all silos share. A leader whose write hangs would step down if other silos
+/// offered to take over, and idle silos would offer that because they have not noticed the outage. So long before the write fails, the
+/// leader's heartbeats stop offering to take over shards. On that sign the other silos probe the acceptors, and stop offering too if the
+/// probe hangs.
 /// </content>
 internal sealed partial class FailoverRule
 {
-    // A wait for storage counts as slow after this fraction of the storage's timeout. The rest leaves time for a probe and two heartbeats.
+    // A wait for storage counts as slow after this fraction of the storage's timeout. The rest of the timeout leaves time for other silos
+    // to probe the acceptors, and for two heartbeats.
     private const double SlowShareOfStorageTimeout = 0.2;
 
-    // After an outage, a failed leader may need one timeout for its last request, and then its backoff, before it has recovered.
+    // For how many storage timeouts the storage still counts as slow after an outage. A failed leader may need one timeout for its last
+    // request, and then its backoff, before it has recovered.
     private const int StorageTimeoutsToRecover = 2;
 
     private bool _sharesStorage;

@@ -3,7 +3,8 @@ namespace Synod.Runtime;
 /// <content>Rule 2: a silo demotes itself if it cannot lead well, and the others can.</content>
 internal sealed partial class FailoverRule
 {
-    // On the ring, a silo may step down if three of its four neighbours can take over. In a large cluster some silo is nearly always busy.
+    // In a large cluster, a silo may demote itself if three of its four neighbours can take over. Requiring all four would be too strict,
+    // since some silo is nearly always busy.
     private const int MinSuccessorsOnRing = 3;
 
     private bool HasSuccessors
@@ -19,20 +20,21 @@ internal sealed partial class FailoverRule
         }
     }
 
-    // One shard that fails on every silo must not demote half of a large cluster. So only a tenth of it, or two silos, may step down.
+    // True if this silo may demote itself. In a large cluster at most a tenth of the silos may do so, or two if that is more. Otherwise one
+    // shard that fails on every silo would demote half of the cluster.
     private bool MayStepDown => !IsOnRing || _listed.Count(HasSteppedDown) < Math.Max(2, (_others.Length + 1) / 10);
 
-    // True if this silo's clock is far from those of all neighbours. It takes two other silos, since with only one, either clock may be
-    // wrong.
+    // True if this silo's clock is far from those of all neighbours. At least two other silos are needed to tell, since with only one,
+    // either clock may be wrong.
     private bool HasWrongClock => _others.Length > 1 && Neighbours.All(peer => peer.Skew > ShardClock.Tolerance);
 
-    // A silo that was demoted for lack of memory leads again only once its standbys fit. Otherwise it would take its shards back, and fail
-    // again.
+    // True if this silo was demoted for lack of memory. It then leads again only once its standbys fit into memory. Otherwise it would take
+    // its shards back, and fail again.
     private bool IsDemotedForMemory => _listed.Any(one => one.Silo == self && one.Cause is DemotionCause.OutOfMemory);
 
     private static bool HasSteppedDown(Demotion demotion) => demotion.Cause is not (DemotionCause.JustStarted or DemotionCause.Silent);
 
-    /// <summary>Updates <see cref="_isHealthy"/>.</summary>
+    /// <summary>Decides whether this silo is fit to lead, and stores the result in <see cref="_isHealthy"/>.</summary>
     /// <returns>Why this silo should step down; null if it should not.</returns>
     private OwnFault? CheckOwnHealth(ShardsHealth shards)
     {
@@ -72,8 +74,8 @@ internal sealed partial class FailoverRule
             return;
         }
 
-        // If the list is full, only a stopped shard justifies ending another silo's probation. That shard may fail on every silo,
-        // so a silo that has just returned does not hand it back at once.
+        // If the list of demoted silos is full, this silo can step down only if a demoted silo leads again early. Only a shard that has
+        // stopped justifies that. And a silo that has itself just resumed leading does not do it, since the shard may fail on every silo.
         var mayExchange = fault.StopsShard && !HasJustReturned;
         Demote([self], fault.Reason, mayReturn: one => (mayExchange || HasJustStarted(one)) && IsSuccessor(one));
     }

@@ -15,20 +15,21 @@ internal sealed partial class FailoverRule
     // With the default tick, this is half of the time in which Orleans declares a silo dead. A longer timeout would gain little.
     private const int MaxTimeout = 50;
 
-    // The timeout is this multiple of the recent peak delay, which leaves room for a worse peak.
+    // The failover timeout is this multiple of the recent peak delay of ticks and heartbeats, which leaves room for a worse delay.
     private const double TimeoutPerDelay = 8;
 
-    // A peak halves in about 35 ticks, so the timeout stays long between the bursts of one load.
+    // The remembered peak delay is multiplied by this in each tick, and so halves in about 35 ticks. That keeps the failover timeout long
+    // between the bursts of one load.
     private const double PeakDecayPerTick = 0.98;
 
-    // The ticks over which the slowdown is averaged: enough that one pause does not count.
+    // The number of ticks over which the slowdown (actual time divided by planned time) is averaged: enough that one pause does not count.
     private const int SlowdownTicks = 10;
 
     // A silo demotes itself if its ticks take more than this multiple of their planned time.
     private const double SlowdownOfSlowSilo = 2;
 
-    // Above this slowdown, a silo does not offer to take over shards. It is well below the slowdown for a demotion, so that equally starved
-    // silos never hand shards to each other.
+    // A silo does not offer to take over shards if its ticks take more than this multiple of their planned time. The value is well below
+    // the one for a demotion, so that equally overloaded silos never hand shards to each other.
     private const double SlowdownOfStarvedSilo = 1.4;
 
     // The times between the latest ticks, as multiples of the planned time.
@@ -37,7 +38,7 @@ internal sealed partial class FailoverRule
     // The recent peak of how late this silo's ticks were, in ticks.
     private double _lateness;
 
-    // Caches the least Peer.RoundTrip of the neighbours.
+    // Caches the round-trip time of the fastest neighbour, in ticks (the least Peer.RoundTrip).
     private double? _shortestRoundTrip;
 
     /// <summary>The ticks of silence after which a silo is demoted now.</summary>
@@ -55,10 +56,12 @@ internal sealed partial class FailoverRule
     private double PeakDelay =>
         Math.Max(_lateness, _shortestRoundTrip ??= Neighbours.Select(peer => peer.RoundTrip).DefaultIfEmpty().Min());
 
-    // The longest tick is left out, since one pause does not make a silo slow.
+    // The time that the latest ticks took, as a multiple of their planned time. The longest tick is left out, since one pause does not make
+    // a silo slow.
     private double Slowdown => _gaps.Count == SlowdownTicks ? (_gaps.Sum() - _gaps.Max()) / SlowdownTicks : 1;
 
-    // A sample counts only up to the delay that gives the longest timeout. A long pause would otherwise take minutes to decay.
+    // Raises a peak delay to a new sample. The sample is capped at the delay that already gives the longest timeout, since after a long
+    // pause the peak would otherwise take minutes to decay.
     private static double RaisePeak(double peak, double sample) => Math.Max(peak, Math.Min(sample, MaxTimeout / TimeoutPerDelay));
 
     /// <summary>Rule 6: returns a multiple of the current timeout, in ticks, but at most <see cref="MaxTimeout"/>.</summary>

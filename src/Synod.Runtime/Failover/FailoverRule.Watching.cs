@@ -2,7 +2,8 @@ namespace Synod.Runtime;
 
 /// <content>
 /// Chooses the silos that get heartbeats. Neighbours always do: in a small cluster all other silos, and in a large one four on the
-/// <see cref="SiloRing"/>. Any other silo is watched after an overdue call or in a roll call, until it responds.
+/// <see cref="SiloRing"/>. Any other silo gets them only until it responds: after a call to it is overdue, or in a roll call, which checks
+/// all silos.
 /// </content>
 internal sealed partial class FailoverRule
 {
@@ -15,15 +16,17 @@ internal sealed partial class FailoverRule
     private string[] _neighbours = [];
     private long? _rollCallAt;
 
-    // The Revision after the last change that this silo made itself, rather than received.
+    // The value of Revision after this silo's own last change of the demoted silos or the outages. Changes received from others do not
+    // count.
     private long? _ownRevision;
 
     /// <summary>
-    /// True while a silo before version 1.7 is active. The ring is then not used, because that silo expects all silos to watch each other.
+    /// True while a silo before version 1.7 is active. All silos then exchange heartbeats with each other, as that silo expects, and not
+    /// only with their neighbours on a ring.
     /// </summary>
     public bool IsBesideOlder { get; set; }
 
-    /// <summary>True if this silo has only some of the others as neighbours.</summary>
+    /// <summary>True if the cluster is so large that this silo exchanges regular heartbeats only with its neighbours on a ring.</summary>
     public bool IsOnRing => _neighbours.Length < _others.Length;
 
     /// <summary>True if a neighbour is silent, even a demoted one. It may be this silo that is cut off.</summary>
@@ -37,11 +40,11 @@ internal sealed partial class FailoverRule
     private bool HasRollCall => _ticks - _rollCallAt <= AskPeriod;
 
     /// <summary>
-    /// Returns the silos to send a heartbeat to now. A silo sends its own change of the list to all silos, and forwards another silo's
-    /// change only to its neighbours.
+    /// Returns the silos to send a heartbeat to now. A silo sends its own change of the list of demoted silos to all silos, and forwards
+    /// another silo's change only to its neighbours.
     /// </summary>
     /// <param name="isBeatDue">True after a tick with <see cref="IsBeatDue"/>.</param>
-    /// <param name="isListNew">True if this silo has not sent its <see cref="Revision"/> yet.</param>
+    /// <param name="isListNew">True if the demoted silos or the outages have changed since this silo last sent them.</param>
     public IReadOnlyList<string> Recipients(bool isBeatDue, bool isListNew)
     {
         if (isListNew && _ownRevision == Revision)
@@ -99,7 +102,7 @@ internal sealed partial class FailoverRule
             _outages.Remove(gone);
         }
 
-        // A silo that the last roll call did not ask must not count as having answered it.
+        // A silo that the last roll call (a heartbeat to every silo) did not ask must not count as having answered it.
         _rollCallAt = null;
         _others = [.. others];
         _neighbours = needsRing ? SiloRing.NeighboursOf(self, _others) : _others;
@@ -122,7 +125,7 @@ internal sealed partial class FailoverRule
         UpdateDemoted();
     }
 
-    // Starts watching every silo. Each one that is not a neighbour is dropped again when it responds.
+    // Starts a roll call: every silo gets heartbeats. A silo that is not a neighbour gets them only until it responds.
     private void CallRoll()
     {
         if (!IsOnRing || _ticks - _rollCallAt < AskPeriod)

@@ -20,13 +20,13 @@ namespace Synod.Runtime;
 /// <param name="tick">The time between two ticks of a silo that is not late.</param>
 internal sealed partial class FailoverRule(string self, TimeSpan tick)
 {
-    /// <summary>The ticks between two heartbeats of an idle silo. No client waits then, so a later failover does no harm.</summary>
+    /// <summary>The ticks between two heartbeats of an idle silo. No client waits then, so a slower failover does no harm.</summary>
     public const int IdleBeatPeriod = 5;
 
     // The silos that get heartbeats now, by address.
     private readonly Dictionary<string, Peer> _peers = new(StringComparer.Ordinal);
 
-    // The number of the current tick. All times of this class count in ticks, so a pause of this process ages nothing.
+    // The number of the current tick. All times of this class count in ticks, so a pause of this process makes no timeout expire.
     private long _ticks;
     private double _ticksSinceBeat;
 
@@ -37,16 +37,16 @@ internal sealed partial class FailoverRule(string self, TimeSpan tick)
     public bool IsBeatDue => _ticksSinceBeat == 0;
 
     /// <summary>
-    /// True while the host should probe the acceptors, because this silo may soon accuse another silo, take over shards or end its
-    /// probation. Each of those needs a majority of the acceptors.
+    /// True while the host should probe the acceptors, because this silo may soon demote another silo, take over shards or end its own
+    /// demotion. Each of those needs a majority of the acceptors.
     /// </summary>
     public bool NeedsQuorumProbe => IsOnProbation || MayLeaderLackStorage || MayAccuseSoon;
 
     /// <summary>True if an idle silo may skip its ticks until the next heartbeat, because all silos are healthy and responsive.</summary>
     public bool MaySkipTicks => !IsBeatDue && AreAllHealthy;
 
-    // The ticks between two heartbeats, so that five fit into the timeout. A starved silo has a longer timeout, and so sends fewer
-    // heartbeats.
+    // The ticks between two heartbeats, so that five fit into the timeout. A silo that is short of CPU time has a longer timeout, and so
+    // sends fewer heartbeats.
     private int BeatPeriod => TimeoutTicks / MinTimeout;
 
     private bool AreAllHealthy => _isHealthy && TimeoutTicks == MinTimeout && Demoted.Length == 0
@@ -144,7 +144,7 @@ internal sealed partial class FailoverRule(string self, TimeSpan tick)
         }
     }
 
-    // Only the first rule that applies is used, so a tick makes at most one new list.
+    // Only the first rule that applies is used, so a tick makes at most one new list of demoted silos.
     private void DemoteIfNeeded(OwnFault? fault, bool hasQuorum)
     {
         if (TryAccuse(hasQuorum) || TryDemoteCutOffBesideOlder())
@@ -180,7 +180,8 @@ internal sealed partial class FailoverRule(string self, TimeSpan tick)
     /// <summary>A silo that gets heartbeats: its last response, and the ticks since.</summary>
     private sealed class Peer
     {
-        // Two ticks cover a heartbeat that is still on its way.
+        // A peer's offer to take over shards is valid for this many ticks after its response. Two cover a heartbeat that is still on its
+        // way.
         private const int MaxMissedOfSuccessor = 2;
 
         /// <summary>The tick at which it was first seen as active.</summary>
@@ -188,23 +189,25 @@ internal sealed partial class FailoverRule(string self, TimeSpan tick)
 
         public bool IsNeighbour { get; set; }
 
-        /// <summary>True if it was unresponsive when the last roll call began, and has not responded since.</summary>
+        /// <summary>
+        /// True if the peer was unresponsive when this silo last began to send heartbeats to all silos, and has not responded since.
+        /// </summary>
         public bool MissesRollCall { get; set; }
 
         public bool HasAnswered { get; init; }
 
         public bool CanTakeOver { get; init; }
 
-        /// <summary>A lower bound of the difference between its clock and this silo's.</summary>
+        /// <summary>A lower bound of the difference between the peer's clock and this silo's.</summary>
         public TimeSpan Skew { get; init; }
 
-        /// <summary>The recent peak of its round trips, in ticks.</summary>
+        /// <summary>The recent peak of the round-trip times of heartbeats to this peer, in ticks.</summary>
         public double RoundTrip { get; set; }
 
         /// <summary>The ticks since its last response.</summary>
         public int Missed { get; set; }
 
-        /// <summary>The ticks since its last response in which a heartbeat has failed.</summary>
+        /// <summary>The number of ticks in which a heartbeat to this peer has failed, since the peer's last response.</summary>
         public int Failures { get; set; }
 
         /// <summary>The tick in which a heartbeat last failed.</summary>

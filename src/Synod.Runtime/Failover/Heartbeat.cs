@@ -15,7 +15,9 @@ internal sealed record Heartbeat(Demotions List, bool CanTakeOver, DateTimeOffse
     /// <summary>The sender's memory use and limit, which decide whether it has room for a standby; null if it has no limit.</summary>
     internal MemoryReport? Memory { get; init; }
 
-    /// <summary>The ongoing and recently ended outages that the sender knows of.</summary>
+    /// <summary>
+    /// The ongoing and recently ended outages that the sender knows of. In an outage, a silo lacks a majority of the acceptors.
+    /// </summary>
     internal IReadOnlyList<SiloOutage> Outages { get; init; } = [];
 }
 
@@ -49,7 +51,7 @@ internal enum OutageStage
 /// </param>
 public sealed record Demotion(string Silo, string Reason)
 {
-    /// <summary>The reason for a starting silo, which is demoted for a short probation although it has no fault.</summary>
+    /// <summary>The reason for a starting silo, which is demoted for a short time although it has no fault.</summary>
     public const string JustStarted = "It has just started.";
 
     internal const string Slow = "It was starved of CPU.";
@@ -96,7 +98,8 @@ public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
     public bool Has(string silo) => Silos.Any(demotion => demotion.Silo == silo);
 
     /// <summary>
-    /// Returns true if this list should replace another. Equal versions are ordered by their addresses, so all silos choose the same list.
+    /// Returns true if this list should replace another. Two lists of the same version are compared by their silos' addresses, so all silos
+    /// choose the same list.
     /// </summary>
     public bool IsNewerThan(Demotions other)
     {
@@ -106,7 +109,9 @@ public sealed record Demotions(long Version, IReadOnlyList<Demotion> Silos)
 
 /// <summary>The health of the shards that a silo leads or stands by for, as input to the <see cref="FailoverRule"/>.</summary>
 /// <param name="Failure">Why a shard that the silo leads has failed; null if none has.</param>
-/// <param name="LongestTurn">The longest time that any shard led by the silo has spent on its current block or confirmation.</param>
+/// <param name="LongestTurn">
+/// The longest time that any shard led by the silo has spent on its current block, or on confirming its leadership.
+/// </param>
 /// <param name="FollowsAll">True if all standbys of the silo are up to date.</param>
 internal readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTurn, bool FollowsAll)
 {
@@ -129,8 +134,8 @@ internal readonly record struct ShardsHealth(string? Failure, TimeSpan LongestTu
     internal bool HasLessRoomThanLeader { get; init; }
 
     /// <summary>
-    /// The timeout of a request to the storage that all silos share, which <see cref="Excuse"/> has subtracted; zero if they share no
-    /// storage.
+    /// The timeout of a request to the storage that all silos share; zero if they share no storage. <see cref="Excuse"/> has subtracted it
+    /// from the measured waits.
     /// </summary>
     internal TimeSpan StorageTimeout { get; private init; }
 

@@ -7,7 +7,8 @@ namespace Synod.Runtime;
 /// </content>
 public sealed partial class ShardStandby
 {
-    // Used by the loop only. Null until the first shortage.
+    // Schedules the attempts to reload the shard after the standby has run out of memory; null until that first happens. Only the standby's
+    // loop uses it.
     private ReopeningSchedule? _reopening;
 
     private volatile bool _isOutOfMemory;

@@ -34,8 +34,8 @@ public sealed partial class ShardStandby
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The long pause between the polls of a standby that is up to date, except for blocks that its leader holds back for a group. A push
-    /// ends the pause early.
+    /// The long pause between two polls of the acceptors. It applies while the standby is up to date, apart from blocks that its leader
+    /// holds back to push them together. A push ends the pause early.
     /// </summary>
     internal static readonly TimeSpan Rest = TimeSpan.FromMinutes(1);
 
@@ -43,7 +43,8 @@ public sealed partial class ShardStandby
     private const int MaxPushed = 3 * BatchBlocks;
     private const int MaxPushedInGroups = 3 * BlockGroups.MaxBlocks;
 
-    // About as many entries as fill one group. A poll that finds more shows that the leader's pushes are not arriving.
+    // The most entries that a leader is assumed to hold back in order to push their blocks together. A poll of the acceptors that finds
+    // more entries shows that the leader's pushes are not arriving.
     private const int MaxEntriesHeld = 512;
 
     // The loop is woken once about this many pushed blocks or bytes wait. That bounds the work that is left to do at a failover.
@@ -101,10 +102,12 @@ public sealed partial class ShardStandby
     public LedgerCensus Census => Chain.Observe(LedgerCensus.In);
 
     /// <summary>True while the standby cannot read the votes or write its index, or is far behind the leader.</summary>
-    /// <remarks>It is false for a standby that has ended permanently, <see cref="AwaitsRepair"/>, or has run out of memory.</remarks>
+    /// <remarks>
+    /// It is false for a standby that has ended permanently, waits for the repair of a damaged vote, or has run out of memory.
+    /// </remarks>
     public bool IsBehind => !_hasEnded && !_isResting && !_awaitsRepair && !_isOutOfMemory && !HasJustCaughtUp;
 
-    /// <summary>True if it has reached the end of the chain within the last seconds.</summary>
+    /// <summary>True if the standby has reached the end of the chain within the last seconds.</summary>
     public bool HasJustCaughtUp => _caughtUp is { } at && _time.GetElapsedTime(at.Value) <= 1.5 * MaxPause;
 
     /// <summary>True while a damaged vote stops the standby from reading further. No other process could read that vote either.</summary>
@@ -116,7 +119,7 @@ public sealed partial class ShardStandby
     /// <summary>True if a new leader can start from this standby's state; false if the leader must load the state itself.</summary>
     internal bool IsSound => _isLoaded && !_isBroken && !Chain.IsOutOfMemory;
 
-    /// <summary>The state and the index.</summary>
+    /// <summary>The shard's state and index, as far as the standby has read the chain.</summary>
     internal ShardChain Chain => _chain;
 
     /// <inheritdoc cref="Shard.DeletionsAfter"/>
@@ -414,8 +417,9 @@ public sealed partial class ShardStandby
                 pause = MaxPause;
             }
 
-            // Take the long pause only if no block is missing. The last block of a group does not count, since it cannot be applied before
-            // the next group. The ledger directory never takes the long pause: every silo follows it, but only one gets its pushes.
+            // Take the long pause only if no block is missing. The last block of a pushed group may still be waiting, since it cannot be
+            // applied before the next group arrives. The ledger directory never takes the long pause: every silo follows it, but only one
+            // gets its pushes.
             var lacksNone = _expectsGroups ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;
             _isResting = lacksNone && _caughtUp is not null && Key != ShardKey.Directory;
             _awaited = next;

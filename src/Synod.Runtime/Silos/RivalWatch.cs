@@ -37,7 +37,9 @@ internal sealed class RivalWatch(TimeProvider time, ILogger log)
     }
 
     /// <summary>Records the result of one periodic check, and raises or clears the warning.</summary>
-    /// <param name="isCurrent">True if the leaders have read all blocks that other silos made during the last move.</param>
+    /// <param name="isCurrent">
+    /// True if the leaders have read all blocks that other silos made during the last move of shards between silos.
+    /// </param>
     /// <param name="contested">The shards whose leaders here have found blocks of another leader since the last check.</param>
     public void Check(bool isCurrent, IReadOnlyList<ShardKey> contested)
     {

@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal sealed partial class RunningStandby : IAsyncDisposable
 {
-    // How many blocks a leader's push may be ahead of this silo's acceptor, while that acceptor still counts as receiving the blocks.
-    // Pushes and votes travel in separate messages, so a small gap is normal.
+    // This silo's acceptor counts as supplying the standby's blocks while it is at most this many blocks behind the leader's pushes. Pushes
+    // and votes travel in separate messages, so a small gap is normal.
     private const int MaxAhead = 4;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(0.5);
@@ -40,7 +40,8 @@ internal sealed partial class RunningStandby : IAsyncDisposable
     public ShardStandby Standby { get; }
 
     /// <summary>
-    /// When the standby was started because a poll of the alarms found its ledger awake; null if it was started for another reason.
+    /// The time at which the standby was started, if the reason was that the periodic poll for awake (open) ledgers found its ledger. Null
+    /// if it was started for another reason.
     /// </summary>
     public long? WokenAt { get; init; }
 

@@ -6,10 +6,12 @@ namespace Synod.Runtime;
 /// <param name="SiloTime">The clock for timeouts between silos. It runs even when a user's test has stopped the ledgers' clock.</param>
 internal sealed record SiloPorts(IStoreAcceptors Acceptors, ShardPorts Standby, TimeProvider SiloTime)
 {
-    /// <summary>The store's declared format; null for a store that declares none.</summary>
+    /// <summary>
+    /// Reads and raises the store format, which says which versions can open the store; null for a store that declares no format.
+    /// </summary>
     public IStoreFormat? Format { get; init; }
 
-    /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
+    /// <summary>The dependencies that the repair of damaged or missing votes needs; null for a store that is not repaired.</summary>
     public MendingPorts? Mending { get; init; }
 
     /// <summary>The failover timeout: a silo that responds to no heartbeat for this long is demoted.</summary>

@@ -4,7 +4,8 @@ namespace Synod.Runtime;
 internal sealed partial class SiloShards
 {
     /// <summary>
-    /// Returns the deletion steps after a position in this silo's copy of the ledger directory; null while the silo has no copy.
+    /// Returns the steps of ledger deletions that were recorded after a position in the ledger directory (the list of ledgers). It reads
+    /// this silo's copy of the directory, and returns null while the silo has none.
     /// </summary>
     public DeletionSteps? DeletionsAfter(ulong position) =>
         FindFollowed(ShardKey.Directory)?.Standby.DeletionsAfter(position) ?? FindLeader(ShardKey.Directory)?.DeletionsAfter(position);
@@ -14,8 +15,9 @@ internal sealed partial class SiloShards
     /// more than a few seconds behind.
     /// </summary>
     /// <remarks>
-    /// A partly read copy may still list a ledger that was deleted before the store was restored from a backup. The restored store has
-    /// no stubs in that ledger's slots, so opening it would start a new, empty chain.
+    /// An outdated copy is not used, because it may still list a deleted ledger. Normally stubs, which replace a deleted ledger's votes,
+    /// keep that ledger from being opened. But a store that was restored from a backup after the deletion has no stubs, so opening the
+    /// ledger would start a new, empty chain.
     /// </remarks>
     public LedgerInfo? FindInCurrentCopy(LedgerName ledger)
     {

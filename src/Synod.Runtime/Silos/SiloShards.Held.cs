@@ -20,7 +20,7 @@ internal sealed partial class SiloShards
             return ShareOf(new ShareBasis(isHeld, _cluster.Layout, _ledgers), () => _ledgers.Values, [])!.AlwaysAwake;
         }
 
-        // While ledgers sleep, the full list of ledgers is not needed, so free it.
+        // While idle ledgers are left closed, the full list of ledgers is not needed, so free it.
         _ledgers = [];
         _listedAt = null;
         var followed = CopyUnderLock(() => _standbys.Keys).Where(isHeld).ToHashSet();
@@ -30,8 +30,8 @@ internal sealed partial class SiloShards
             return followed;
         }
 
-        // Also keep the standbys of ledgers that are not listed: a new standby of the ledger directory has an outdated list until it
-        // catches up.
+        // Also keep the standbys of ledgers that this silo's copy of the ledger directory does not list. That copy is outdated while a new
+        // standby of the directory catches up.
         return share.AlwaysAwake.Concat(share.Armed.Where(key => followed.Contains(key) || NeedsStandby(key)))
             .Concat(followed.Where(key => Find(key.Ledger) is null));
     }
@@ -54,12 +54,15 @@ internal sealed partial class SiloShards
     }
 
     /// <summary>
-    /// The cache key of a <see cref="Share"/>: all inputs that it depends on. The key is read before the ledgers are, so a concurrent
-    /// change causes a recomputation at the next check.
+    /// The cache key for the shards assigned to this silo (<see cref="Share"/>): all inputs that they depend on. The key is read before the
+    /// ledgers are, so a concurrent change causes a recomputation at the next check.
     /// </summary>
     private sealed record ShareBasis(
         Func<ShardKey, bool> IsHeld, object Layout, Dictionary<LedgerName, LedgerInfo>? Ledgers, ulong? Height = null, int Polls = 0);
 
-    /// <summary>The shards assigned to this silo: those that never sleep, and those that the last poll of the alarms found awake.</summary>
+    /// <summary>
+    /// The shards assigned to this silo: those that always stay open, and those that the last poll found awake. That poll reads the alarms,
+    /// the stored rows that show which ledgers are open or due to be woken.
+    /// </summary>
     private sealed record Share(ShareBasis Basis, ShardKey[] AlwaysAwake, ShardKey[] Armed);
 }

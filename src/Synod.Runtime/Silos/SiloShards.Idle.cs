@@ -16,8 +16,8 @@ internal sealed partial class SiloShards
     private volatile bool _lacksMajority;
     private volatile bool _hasHeardOthers;
 
-    // All used only by the periodic check. _movedAt is when the placement last changed. It is reset to null when the leaders are confirmed
-    // after that change.
+    // All used only by the periodic check. _movedAt is when the placement last changed. It is reset to null when this silo's leaders are
+    // told to confirm their leadership after that change.
     private (Task Done, long At)? _majorityRead;
     private object? _layout;
     private long? _movedAt;
@@ -56,7 +56,7 @@ internal sealed partial class SiloShards
     }
 
     // Makes each leader here confirm its leadership once the placement has settled. While the silos disagreed, another silo may have added
-    // blocks. An idle leader would not find those blocks, or the expiries in them, until its next call.
+    // blocks. An idle leader would not find those blocks, or the expiry times that they set, until its next call.
     private void ConfirmAfterMove()
     {
         if (_movedAt is not { } at || _ports.SiloTime.GetElapsedTime(at) < TimeToAgree || !_confirming.IsCompleted)
@@ -74,7 +74,8 @@ internal sealed partial class SiloShards
     {
         var led = LedHere;
 
-        // A leader without a majority may have failed to confirm its leadership, and so may not have read all blocks from the last move.
+        // A leader without a majority may have failed to confirm its leadership, and so may not have read all blocks that other silos made
+        // while shards last moved.
         var isCurrent = _movedAt is null && _confirming.IsCompleted
             && !led.Any(shard => shard.Unavailable is { Reason: UnavailableReason.NoQuorum });
         _rivals.Check(isCurrent, [.. led.Where(shard => shard.Role.TakeSignOfRival()).Select(shard => shard.Key)]);
@@ -97,8 +98,8 @@ internal sealed partial class SiloShards
         var hasOthers = _hasHeardOthers || _cluster.HasOthers;
         _hasHeardOthers = false;
 
-        // A current standby of the ledger directory shows that the acceptors respond. So in a healthy cluster only the directory's leader,
-        // which has no such standby, makes an extra read.
+        // Skip the read of the acceptors if this silo's standby of the ledger directory is up to date, which shows that they respond. So in
+        // a healthy cluster only the directory's leader, which has no such standby, makes this read.
         var mustAsk = (hasOthers || _lacksMajority) && FindFollowed(ShardKey.Directory)?.Standby.HasJustCaughtUp != true;
         _lacksMajority = mustAsk && await _majority.FindProblemAsync(CancellationToken.None) is not null;
     }

@@ -3,12 +3,13 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <content>
-/// Decides which shards a silo keeps open while idle ledgers may sleep: the shards that never sleep, and those that the last poll of the
-/// alarms found awake.
+/// Decides which shards a silo keeps open when idle ledgers may sleep, that is, be closed. It keeps the shards that never sleep, and those
+/// that are awake according to the last poll of the alarms, the stored rows that say when a ledger must be woken.
 /// </content>
 internal sealed partial class SiloShards
 {
-    // A ledger that has just woken gets its standby from the next poll. For this long, that standby does not count as lagging.
+    // For this long after an idle ledger was reopened, its standby does not count as lagging. The standby starts only at the next poll of
+    // which ledgers are open.
     private static readonly TimeSpan TimeForStandby = TimeSpan.FromMinutes(2);
 
     // True if another silo was already serving when this one started.
@@ -23,30 +24,32 @@ internal sealed partial class SiloShards
     /// <summary>The summary of all ledgers, from this silo's copy of the ledger directory; null while the silo has no copy.</summary>
     public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
 
-    /// <summary>The standbys that are behind, without those of ledgers that have just woken.</summary>
+    /// <summary>The standbys that are behind, without those of idle ledgers that were just reopened.</summary>
     public IEnumerable<ShardStandby> Lagging => CopyUnderLock(() => _standbys.Values)
         .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && _ports.SiloTime.GetElapsedTime(at) < TimeForStandby))
         .Select(one => one.Standby);
 
-    // True if this silo opens only the awake ledgers. That already holds while sleep is still being turned on, since opening all ledgers
-    // may take more memory than there is.
+    // True if this silo leaves idle ledgers closed ("asleep"), and opens only the others. That already holds while the feature is still
+    // being turned on, since opening all ledgers may take more memory than there is.
     private bool LedgersSleep => Alarms is { IsOn: true } || (Alarms is { IsRefused: false } && !IsJoiningAwakeCluster);
 
-    // True if this silo joins a running cluster whose store format predates sleeping. No ledger there has ever slept, and its leaders may
-    // write no alarms, so the alarms do not show which ledgers are awake.
+    // True if this silo joins a running cluster whose store format is too old for closing idle ledgers. All ledgers there are open. But
+    // their leaders may write no alarms, the stored rows from which a silo normally learns which ledgers are open.
     private bool IsJoiningAwakeCluster => _hasStartedBesideOthers && _ports.Format?.FormatAtOpening < StoreFormats.WithSleeping;
 
     /// <summary>
-    /// Records that another silo is serving while this one starts. This silo then reads its awake ledgers before it joins.
+    /// Records that another silo is serving while this one starts. This silo then reads the open ledgers that will be assigned to it before
+    /// it joins.
     /// </summary>
     public void NoteServingSilo() => _hasStartedBesideOthers = true;
 
     /// <summary>
-    /// Returns true if a shard may sleep, and so needs no leader while it is idle. Only a ledger with a single shard can sleep.
+    /// Returns true if a shard may sleep, that is, be closed and have no leader while it is idle. Only a ledger with a single shard can
+    /// sleep.
     /// </summary>
     public bool MaySleep(ShardKey shard) => LedgersSleep && Find(shard.Ledger) is { Shards: 1 };
 
-    /// <summary>Returns a shard that this silo leads; null if it is not led here, or is waking or falling asleep.</summary>
+    /// <summary>Returns a shard that this silo leads; null if it is not led here, or is just being opened, or closed as idle.</summary>
     public Shard? FindLed(ShardKey shard)
     {
         lock (_lock)
@@ -56,12 +59,13 @@ internal sealed partial class SiloShards
     }
 
     /// <summary>
-    /// Returns the heads of the shards that are led here, plus the heads that are not stored yet (<see cref="AlarmWatch.ListUnstored"/>).
-    /// Also returns whether ledgers sleep on this silo.
+    /// Returns the head (newest height and hash) of each shard that is led here. It adds the heads of shards that were closed as idle, as
+    /// long as those are not stored yet (<see cref="AlarmWatch.ListUnstored"/>). Also returns whether this silo closes idle ledgers.
     /// </summary>
     public (LedShard[] Heads, bool Sleeps) ListRecent()
     {
-        // Read the led shards first. A shard joins the unstored heads before it falls asleep, so in this order it cannot be missed in both.
+        // Read the led shards first, and the unstored heads second. An idle shard's head is added to the unstored heads before the shard
+        // closes. So in this order, a shard that closes meanwhile is in at least one of the two.
         var led = LedStatus;
         return Alarms is { IsOn: true } ? ([.. led, .. Alarms.ListUnstored()], true) : (led, false);
     }
@@ -72,8 +76,8 @@ internal sealed partial class SiloShards
     public LedgerInfo? FindListed(LedgerName ledger) =>
         FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);
 
-    // Reads the alarms at the silo's start, to learn which ledgers are awake. It retries until it succeeds, because the alternative of
-    // opening all ledgers may take more memory than there is.
+    // Learns at the silo's start which ledgers to open, by reading the alarms: the stored rows that say when a ledger must be woken. It
+    // retries until it succeeds, because the alternative of opening all ledgers may take more memory than there is.
     private async Task PollFirstAsync(CancellationToken cancellationToken)
     {
         if (_cluster.MayHaveOthers)
@@ -98,9 +102,9 @@ internal sealed partial class SiloShards
         }
     }
 
-    // Returns true if an awake ledger needs a standby here. After joining, that is so if another silo leads it: this silo's own ledgers are
-    // instead woken at a limited rate. Before joining, it is so only if another silo is serving, from which this silo may take the ledger
-    // over.
+    // Returns true if an open ledger needs a standby on this silo. Before this silo has joined, it does if another silo is serving, since
+    // this silo may take the ledger over. After joining, it does if another silo leads the ledger. The ledgers that this silo should lead
+    // get no standby, and are instead opened at a limited rate.
     private bool NeedsStandby(ShardKey armed) =>
         (_cluster.HasJoined ? _cluster.IsLedElsewhere(armed) : _hasStartedBesideOthers) && Find(armed.Ledger) is not null;
 

@@ -68,7 +68,7 @@ internal sealed partial class SiloShards : IDisposable
     /// <summary>Repairs the votes of the shards; null for a store that is not repaired.</summary>
     public VoteRepair? Repair { get; }
 
-    /// <summary>The shards that are led here, without those that are waking or falling asleep.</summary>
+    /// <summary>The shards that are led here, without those that are just being opened, or closed as idle.</summary>
     public IReadOnlyList<Shard> LedHere =>
         CopyUnderLock(() => _led.Values.Select(led => led.Shard).OfType<Shard>().Where(shard => !shard.IsInTransition));
 
@@ -102,7 +102,9 @@ internal sealed partial class SiloShards : IDisposable
         }
     }
 
-    /// <summary>The largest offset of a local shard's time from this node's clock.</summary>
+    /// <summary>
+    /// The largest difference between the ledger time of a shard that is led here and this node's clock; negative if the shard is behind.
+    /// </summary>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
 
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
@@ -279,7 +281,7 @@ internal sealed partial class SiloShards : IDisposable
         }
     }
 
-    // Unlike FindLed, it also finds a shard that is waking or falling asleep.
+    // Returns a shard that is led here. Unlike FindLed, it also finds one that is just being opened, or closed as idle.
     private Shard? FindLeader(ShardKey shard)
     {
         lock (_lock)
@@ -453,8 +455,8 @@ internal sealed partial class SiloShards : IDisposable
             // The directory's leader is unavailable now. The next check reads the list again.
         }
 
-        // Counts creations and deletion steps, which only grow. A new standby of the directory starts with an older list, which must not
-        // replace a newer one.
+        // Tells which of two lists of ledgers is newer, by counting their creations and deletion steps, a number that only grows. A new
+        // standby of the ledger directory starts with an older list, which must not replace a newer one.
         static int ChangesIn(IEnumerable<LedgerInfo> ledgers) => ledgers.Sum(ledger => 1 + (ledger.Deletion?.Step ?? 0));
     }
 

@@ -9,7 +9,7 @@ namespace Synod.Storage.Tables;
 public interface ITableBackend
 {
     /// <summary>
-    /// True if a new store may have a primary account (a "home"): one table service that alone holds the store's plan of acceptors and its
+    /// True if a new store may have a primary account (a "home"): one table service that alone holds the store's list of acceptors and its
     /// API keys. If false, every new store replicates them on its acceptors, even when it uses a single service.
     /// </summary>
     bool AllowsHome => true;
@@ -64,8 +64,8 @@ public interface ITableBackend
     RemoteSigning ConnectVault(Uri key);
 
     /// <summary>
-    /// Converts a valid connection to the form that is saved in the store's <see cref="AcceptorPlan"/>. PostgreSQL, for example, removes
-    /// the passwords.
+    /// Converts a valid connection to the form that is saved in the store's list of acceptors (<see cref="AcceptorPlan"/>). PostgreSQL, for
+    /// example, removes the passwords.
     /// </summary>
     string ToStored(string connection) => connection;
 
@@ -123,8 +123,8 @@ public interface ITableService
     IStoreTable Table(string name);
 
     /// <summary>
-    /// Returns false if an acceptor's row, which recorded the <see cref="Name"/> of the service that it was written for, was copied here
-    /// from another service. Such a copy may lack votes, so its acceptor must not vote.
+    /// Returns false if an acceptor's row was copied here from another service. The row tells that by the <see cref="Name"/> of the service
+    /// that it was written for. Such a copy may lack votes, so its acceptor must not vote.
     /// </summary>
     /// <remarks>A backend that detects copied data by itself always returns true, and instead fails the requests to a copy.</remarks>
     bool IsOriginal(string recordedName) => recordedName == Name;

@@ -80,8 +80,8 @@ public sealed class StartRetries(Action<string>? onWait)
     {
         TableStoreException => Volatile.Read(ref _outages) > outagesBefore,
 
-        // Any earlier outage counts here, because an open store can still fail shortly after one: its shards back off, and a request can
-        // time out while the PostgreSQL backend pauses requests to check for lost commits.
+        // Retry these failures if there was any outage earlier in the startup. An open store can still fail shortly after an outage: its
+        // shards back off, and a request can time out while the PostgreSQL backend pauses requests to check for lost commits.
         (StoreException and not CorruptRecordException) or UnavailableException { Reason: UnavailableReason.NoQuorum } =>
             AssumesOutage || Volatile.Read(ref _outages) > 0,
         _ => false,

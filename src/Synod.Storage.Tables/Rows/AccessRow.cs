@@ -1,8 +1,8 @@
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// Keeps the document with a store's API keys in one table row. Only a store with a primary account uses it, and the row is in that
-/// account.
+/// Keeps the document with a store's API keys in one table row. Only a store with a primary account (one storage account that holds the
+/// store's metadata) uses it, and the row is in that account.
 /// </summary>
 /// <param name="table">The primary account's <c>SynodStore</c> table.</param>
 /// <param name="acceptors">The store's acceptors.</param>
@@ -45,8 +45,8 @@ internal sealed class AccessRow(IStoreTable table, IStoreAcceptors acceptors) : 
         table.PutAsync(new TableRow(PartitionKey, LockedRowKey), cancellationToken);
 
     /// <summary>
-    /// Throws if the store has had API keys and their row is now missing or damaged. Only the primary account records that there were keys,
-    /// so after an upgrade removed that account's role, such a store would admit every caller.
+    /// Throws if the store has had API keys and their row is now missing or damaged. Such a store must not be upgraded to work without its
+    /// primary account. Only that account records that there were keys, so the upgraded store would admit every caller.
     /// </summary>
     /// <returns>The row with the API keys, or null if the store has never had keys.</returns>
     public async Task<TableRow?> RequireNotLostAsync(CancellationToken cancellationToken)

@@ -63,8 +63,8 @@ internal sealed class MemberTable(IStoreTable table)
     }
 
     /// <summary>
-    /// Marks the rows whose keys are in <paramref name="dead"/> as dead. Each call also deletes at most one row that has been marked as
-    /// dead for over a day.
+    /// Sets the status "dead" in the silos' rows whose keys are in <paramref name="dead"/>. Each call also deletes at most one row that has
+    /// been marked as dead for over a day.
     /// </summary>
     public async Task SweepAsync(
         string cluster, IReadOnlyList<TableRow> rows, IReadOnlyCollection<string> dead, CancellationToken cancellationToken)

@@ -7,7 +7,8 @@ namespace Synod.Storage.Tables;
 
 /// <summary>
 /// The signed checkpoints in one table service, against which an audit checks the chain. The table <c>SynodCheckpoints</c> has the newest
-/// checkpoint of each shard. If the table <c>SynodIndex</c> of an older version still exists, it supplies one for each block in it.
+/// checkpoint of each shard. If the table <c>SynodIndex</c> of an older version still exists, that table supplies a checkpoint for each
+/// block that it has indexed.
 /// </summary>
 public sealed class StoredCheckpoints : IStoredCheckpoints
 {
@@ -18,8 +19,8 @@ public sealed class StoredCheckpoints : IStoredCheckpoints
     private const int Page = 1_000;
     private const int RowsAtOnce = 64;
 
-    // The cache below is cleared after this many writes. Otherwise it would keep entries for shards that have fallen asleep or moved to
-    // another silo.
+    // The cache below is cleared after this many writes. Otherwise it would keep entries for shards that were closed as idle, or have moved
+    // to another silo.
     private const int WritesRemembered = 1 << 17;
 
     // The height and row version of each shard's checkpoint as this process last wrote it. With the version, the next conditional write

@@ -6,12 +6,13 @@ using Synod.Proofs;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// Stores one acceptor's rows about sleeping ledgers in a table: the alarms and timers that wake ledgers, their last known heads, their
-/// change rows, and the records of background tasks (docs/reference/formats.md, "Alarms").
+/// Stores one acceptor's rows about sleeping ledgers, which are idle ledgers that no process has open (docs/reference/formats.md,
+/// "Alarms"). An alarm wakes a ledger after a crash, and a timer wakes it for timed work. A change row records that a ledger got blocks.
+/// Other rows have each ledger's last known head, and the progress of background tasks.
 /// </summary>
 /// <remarks>
-/// The first write creates the table. If all acceptors lose their tables, the progress record of the sweep is lost too. That starts a new
-/// sweep, which wakes each ledger once and so rewrites its rows.
+/// The first write creates the table. If all acceptors lose their tables, the rows are rebuilt by the sweep, a background task that wakes
+/// each ledger once. The sweep starts again by itself, because the record of its progress is lost too.
 /// </remarks>
 /// <param name="table">The table; acceptors may share one.</param>
 /// <param name="serviceId">The store's service id.</param>
@@ -28,8 +29,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     private readonly string _notes = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_note_{acceptor}");
     private readonly string _changes = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_change_{acceptor}");
 
-    // The prefix of each timer's partition key. Each timer has its own partition, so that the table service can spread the load when many
-    // timers are due together, as on the first of a month.
+    // The prefix of the partition keys of timers, the rows that wake a ledger for timed work. Each timer has its own partition, so that the
+    // table service can spread the load when many timers are due together, as on the first of a month.
     private readonly string _timers = string.Create(CultureInfo.InvariantCulture, $"{serviceId}_timer_{acceptor}_");
     private readonly AlarmDamage _damage = new();
 
@@ -44,8 +45,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
     public ValueTask<IReadOnlyList<Alarm>> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_alarms, after: ledger.Value + "_", before: ledger.Value + "`"), int.MaxValue, AlarmIn, cancellationToken);
 
-    // Reading the whole partition is cheap: from store format 7 on, it has only the alarms of awake ledgers and those left by older
-    // formats.
+    // Reading the whole partition of alarms (rows that say when to wake a ledger) is cheap. From store format 7 on, it has only the alarms
+    // of open ledgers, and those left by older formats.
     public ValueTask<IReadOnlyList<Alarm>> ReadDueAsync(Timestamp until, CancellationToken cancellationToken) => ReadAsync(
         KeyRange.In(_alarms), int.MaxValue, row => AlarmIn(row) is var alarm && alarm.Due <= until ? alarm : null, cancellationToken);
 
@@ -181,8 +182,8 @@ internal sealed class TableAlarmStore(IStoreTable table, string serviceId, int a
             new ProposerId(UInt128.Parse(proposer, NumberStyles.HexNumber, CultureInfo.InvariantCulture)));
         var alarm = new Alarm(LedgerName.Parse(ledger), new Slot(ulong.Parse(slot, CultureInfo.InvariantCulture)), ballot, due);
 
-        // Reject a key that parses but is not in canonical form, such as one with a leading zero. A leader deletes an alarm by its
-        // canonical key, so this row would stay and wake its ledger at every poll.
+        // Reject a key that parses but is not in canonical form, such as one with a leading zero. A leader deletes an alarm (a row that
+        // wakes a ledger) by its canonical key, so this row would stay and wake its ledger at every poll.
         return KeyOf(alarm) == key ? alarm : throw new FormatException("The key has another spelling.");
     }
 

@@ -1,8 +1,8 @@
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// Tracks the server processes of a store that has a primary account. A process claims its number by inserting a row with that number in
-/// the primary account.
+/// Tracks the server processes of a store that has a primary account, the one storage account that holds the store's metadata. A process
+/// gets its unique number by inserting a row with that number in the primary account.
 /// </summary>
 /// <param name="table">The primary account's <c>SynodStore</c> table.</param>
 internal sealed class TableProcesses(IStoreTable table) : ProcessRows

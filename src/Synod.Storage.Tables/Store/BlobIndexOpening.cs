@@ -50,8 +50,8 @@ public sealed class BlobIndexOpening
     {
         var (secret, account) = await ((TableAcceptors)store.Sets).ReadIndexSecretAsync(cancellationToken);
 
-        // A copy of the tables has the same store id and secret as the original, but its chains may diverge. So the account's name and the
-        // origin, which names the timeline, go into the key: a copy then gets its own blobs.
+        // A copy of the tables has the same store id and secret as the original, but its chains may diverge. So the key also depends on the
+        // account's name, and on the origin, the log's name that changes after a recovery with data loss. A copy then gets its own blobs.
         var history = Encoding.UTF8.GetBytes($"{account}\n{store.Origin}");
         return new BlobIndexOptions(store.StoreId, HMACSHA256.HashData(secret, history))
         {

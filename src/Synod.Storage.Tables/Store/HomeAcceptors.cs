@@ -4,7 +4,9 @@ using Synod.Ledger;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>The acceptors of a store that has a primary account, which the code calls its "home".</summary>
+/// <summary>
+/// The acceptors of a store that has a primary account: one storage account, called "home" in the code, that holds its metadata.
+/// </summary>
 /// <remarks>
 /// All processes must agree on the set of acceptors and on the store format. Here one row in the primary account is the authority for both,
 /// and is changed by conditional writes. The other acceptors' rows have copies that may lag. The store therefore cannot be opened while the
@@ -13,8 +15,8 @@ namespace Synod.Storage.Tables;
 internal sealed class HomeAcceptors : TableAcceptors
 {
     /// <summary>
-    /// The store format that an ordinary payment may require. A store on several storage accounts is raised to it at startup, because the
-    /// format cannot be raised while the primary account is down, and payments must continue then.
+    /// The highest store format that an ordinary payment may require. A store on several storage accounts is raised to this format at
+    /// startup. Raising it later would need the primary account, and payments must continue while that account is down.
     /// </summary>
     public const int FormatOfPayments = 4;
 
@@ -71,8 +73,8 @@ internal sealed class HomeAcceptors : TableAcceptors
 
     public override string Describe(AcceptorPlace place) => ServiceOf(place).ToString();
 
-    // The plan has no address for an acceptor in the primary account. If that account was lost and replaced, the acceptor therefore appears
-    // to be in the new primary account, which the operator must not be told to delete.
+    // Never advise the operator to delete the current primary account. A retired acceptor can wrongly appear to be there: the list of
+    // acceptors records no address for one in the primary account, and that account may have been lost and replaced since.
     public override string AdviceOn(AcceptorPlace retired) => retired.At.Length == 0 && Describe(retired) == _home.ToString()
         ? $"Keep '{_home}', the store's home. If the acceptor was in another account that has none left, delete that, "
             + $"and run {ForgetCommand(retired.Number)}."
@@ -146,14 +148,15 @@ internal sealed class HomeAcceptors : TableAcceptors
         StoreRow WithPlan(StoreRow row) => (row.RaisedTo(format) ?? row).With(plan);
     }
 
-    // The plan stores an empty address for the primary account, since every process already has that account's connection.
+    // The store's list of acceptors has an empty address for the primary account, since every process already has that account's
+    // connection.
     protected override string ReadPlace(string typed) => ConnectTyped(typed).ToString() == _home.ToString() ? "" : typed;
 
     protected override Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken) =>
         tables.CreateAsync(Row.With(Plan).For(number, tables), cancellationToken);
 
-    // An acceptor that the store was created with has no address in the plan, and is found only by its row. A missing row therefore counts
-    // as a failure to reach the acceptor, and not as proof that it was deleted.
+    // An acceptor that the store was created with has no address in the store's list of acceptors, and is found only by its row. A missing
+    // row therefore counts as a failure to reach the acceptor, and not as proof that it was deleted.
     protected override async Task<StoreTables> FindRetiredAsync(AcceptorPlace retired, CancellationToken cancellationToken) =>
         await ServiceOf(retired).FindLossAsync(Row, retired.Number, cancellationToken) is { } loss
             ? throw new StoreException(loss.Why)
@@ -200,7 +203,8 @@ internal sealed class HomeAcceptors : TableAcceptors
         DescribeLoss(number, loss, _isServing, asksAgain: loss.IsSilent && OutlivesHome);
 
     // Starts two things in the background, without waiting: a new check of each storage account that has not answered yet, and the copying
-    // of the store format to the other acceptors' rows. Each poll of the plan calls this, which retries whatever failed.
+    // of the store format to the other acceptors' rows. Each poll of the store's list of acceptors calls this, which retries whatever
+    // failed.
     private void BeginCatchingUp()
     {
         foreach (var place in Plan.All)
@@ -254,8 +258,8 @@ internal sealed class HomeAcceptors : TableAcceptors
             }
             catch (StoreException)
             {
-                // An outdated row in this account is harmless: a process that opens the store reads the plan from the primary account's
-                // row.
+                // An outdated row in this account is harmless: a process that opens the store reads the list of acceptors from the primary
+                // account's row.
             }
         }
     }
@@ -277,7 +281,8 @@ internal sealed class HomeAcceptors : TableAcceptors
             return _home;
         }
 
-        // An original acceptor is found by its position among the connections if they are in order, and otherwise by its row.
+        // An acceptor that the store was created with has no recorded address. If the connections are in the acceptors' order, acceptor n
+        // is behind connection n. Otherwise search for its row.
         return Search.IsInOrder(Row)
             ? Search.Services[place.Number - 1]
             : Search.ServiceOf(Row, place.Number) ?? Search.Blank ?? _home;

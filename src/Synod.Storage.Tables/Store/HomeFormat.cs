@@ -49,8 +49,8 @@ internal sealed class HomeFormat(StoreRow store)
         }
         catch (Exception error) when (error is StoreException or FormatException)
         {
-            // The next poll of the plan retries. Nothing is logged here, since the service's status already reports a failing storage
-            // account.
+            // The next poll of the store's list of acceptors retries. Nothing is logged here, since the service's status already reports a
+            // failing storage account.
             return 0;
         }
     }

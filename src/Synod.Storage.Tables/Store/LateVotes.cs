@@ -43,8 +43,9 @@ internal sealed class LateVotes : ISlotStore
     private ISlotStore? Verified => _loss is null ? _votes.Value : null;
 
     /// <summary>
-    /// Checks the acceptor's table service again if the acceptor <see cref="MayReturn"/>, at most once a second. Unless the backend
-    /// <see cref="IsGuarded"/>, the service's first response is final: only a service that did not answer is checked again.
+    /// Checks the table service of an acceptor that cannot vote now but may recover (<see cref="MayReturn"/>), at most once a second.
+    /// Normally only a service that did not answer is checked again, and its first response is final. The exception is a backend that
+    /// detects lost writes itself (<see cref="IsGuarded"/>).
     /// </summary>
     public Task CheckAsync() => MayReturn ? _check.Ask().Answer : Task.CompletedTask;
 
@@ -66,8 +67,9 @@ internal sealed class LateVotes : ISlotStore
         }
         catch (MissingTableException error)
         {
-            // The table of votes is gone, so mark the acceptor as lost. Otherwise the emptied service's alarms and checkpoints would be
-            // read as valid but empty. Each poll of the plan's Paxos chain calls this method, so the loss is noticed soon.
+            // The table of votes is gone, so mark the acceptor as lost. Otherwise the emptied service's checkpoints and alarms (rows that
+            // wake ledgers) would be read as valid but empty. Each poll of the store's list of acceptors calls this method, so the loss is
+            // noticed soon.
             current._loss = new AcceptorLoss(error.Message);
             throw;
         }

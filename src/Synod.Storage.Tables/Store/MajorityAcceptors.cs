@@ -15,11 +15,11 @@ internal enum StoreUse
     Reading,
 }
 
-/// <summary>The acceptors of a store on tables that has no primary account.</summary>
+/// <summary>The acceptors of a store on tables that has no primary account: no single storage account holds its metadata.</summary>
 /// <remarks>
 /// Such a store must start and work with any majority of its table services, so no single row can be the authority for its own metadata.
-/// Instead the acceptors decide the plan of acceptors, the API keys and the list of silos by Paxos, each in its own chain, as the nodes of
-/// a cluster do. Each acceptor's row has a copy of the plan, from which a starting process finds the acceptors.
+/// Instead the acceptors decide the plan (the list of acceptors), the API keys and the list of silos by Paxos, each in its own chain, as
+/// the nodes of a cluster do. Each acceptor's row has a copy of the plan, from which a starting process finds the acceptors.
 /// </remarks>
 internal sealed class MajorityAcceptors : TableAcceptors
 {
@@ -52,7 +52,10 @@ internal sealed class MajorityAcceptors : TableAcceptors
     public override IReadOnlyList<IMovingChain> Texts =>
         field ??= [TextOf(ReplicatedValue.Silos), TextOf(ReplicatedValue.Keys), TextOf(ReplicatedValue.Servers)];
 
-    /// <summary>Opens a store that <see cref="StoreSearch.IsMajority"/>. Lost acceptors are reported, and never recreated.</summary>
+    /// <summary>
+    /// Opens a store that has no primary account, and so works with any majority of its table services. Lost acceptors are reported, and
+    /// never recreated.
+    /// </summary>
     /// <exception cref="TableStoreException">
     /// The tables were copied from another table service, and the process is not an audit or a backup.
     /// </exception>
@@ -140,8 +143,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
             return false;
         }
 
-        // A failure to copy the plan to the acceptors' rows is ignored. A process that opens the store starts from the plan in the rows,
-        // and reads any newer revisions from the plan's Paxos chain.
+        // A failure to copy the plan (the list of acceptors) to the acceptors' rows is ignored. A process that opens the store starts from
+        // the plan in the rows, and reads any newer revisions from the plan's Paxos chain.
         await CopyPlanAsync(plan, FormatAtOpening, cancellationToken);
         return true;
     }
@@ -153,8 +156,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
         var row = Row.With(Plan).For(number, tables);
         await tables.CreateAsync(row, cancellationToken);
 
-        // A change of acceptors that was refused while the store still had a primary account may have left a row with this number. Such a
-        // row has no Account value, and is overwritten.
+        // Overwrite an existing row with this number if it has no Account value. Such a row is left over from a change of acceptors that
+        // was refused while the store still had a primary account.
         await tables.ChangeRowAsync(number, stored => stored.Account is null ? row : null, cancellationToken);
         await tables.BackupNote.CopyFromAsync(new MajorityBackupNote(_accounts), cancellationToken);
     }
@@ -190,8 +193,8 @@ internal sealed class MajorityAcceptors : TableAcceptors
         bool IsRestLeaving() => Plan.All.All(place => place.Number == Search.Leaving || LossProblem(place.Number) is null);
     }
 
-    // Marks a majority of the acceptors' rows as finished. The last step of a creation, restore or upgrade may have marked only one row,
-    // and the store must still open if that row's table service is lost.
+    // Records in a majority of the acceptors' rows that the store's creation, restore or upgrade is finished. Its last step may have marked
+    // only one row, and the store must still open if that row's table service is lost.
     private async Task FinishRowsAsync(CancellationToken cancellationToken)
     {
         var (_, failure) = await MajorityAnswers.AskAsync(
@@ -229,7 +232,10 @@ internal sealed class MajorityAcceptors : TableAcceptors
         }
     }
 
-    /// <summary>Writes a plan and a store format to the rows of the plan's newest set of acceptors.</summary>
+    /// <summary>
+    /// Writes a plan (the store's list of acceptors) and a store format to each acceptor's row. During a change of acceptors, it writes to
+    /// the rows of the new set.
+    /// </summary>
     /// <returns>Null if a majority of those rows has the plan; otherwise the reason for the failure.</returns>
     private async Task<string?> CopyPlanAsync(AcceptorPlan plan, int format, CancellationToken cancellationToken)
     {

@@ -50,8 +50,8 @@ internal sealed class MajorityProcesses(StoreAcceptors sets, StoreAccounts accou
     {
         try
         {
-            // Refresh the plan of acceptors here. A server that closes the store to become a standby keeps using this object, and then
-            // nothing else keeps this object's plan up to date.
+            // Refresh the plan (the store's list of acceptors) here. A server that closes the store to become a standby keeps using this
+            // object, and then nothing else keeps this object's plan up to date.
             if (Stopwatch.GetElapsedTime(Volatile.Read(ref _refreshedAt)) > sets.PollInterval)
             {
                 await sets.RefreshAsync(cancellationToken);

@@ -24,7 +24,9 @@ public sealed record TableAcceptor(int Number, string Endpoint, ISlotStore? Stor
 /// </remarks>
 /// <param name="Place">The address of the store's primary account or, if it has none, of its first acceptor.</param>
 /// <param name="StoreId">The store's id: 16 random bytes, as 32 hex digits.</param>
-/// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
+/// <param name="Origin">
+/// The prefix of each shard's origin, the name of its log in checkpoints (docs/reference/formats.md, "Checkpoint").
+/// </param>
 /// <param name="ServiceId">The service id of an Orleans cluster on the same tables. It is also the prefix of every vote's key.</param>
 /// <param name="Acceptors">The store's acceptors at the time it was opened, including lost ones, sorted by number.</param>
 /// <param name="Checkpoints">The signed checkpoints that are kept beside the votes.</param>
@@ -38,11 +40,14 @@ public sealed record SharedTables(
     /// </summary>
     public const string StoreTable = StoreRow.TableName;
 
-    /// <summary>The acceptors and their plan. A running service follows changes of the plan.</summary>
+    /// <summary>
+    /// The acceptors, and the plan: the store's record of which acceptors it has. A running service follows changes of the plan.
+    /// </summary>
     public required StoreAcceptors Sets { get; init; }
 
     /// <summary>
-    /// The connection to the store's primary account, or null if it has none. It may contain a secret, so never display it.
+    /// The connection to the store's primary account, the storage account that holds its metadata, or null if it has none. It may contain a
+    /// secret, so never display it.
     /// </summary>
     public string? Home { get; init; }
 
@@ -75,7 +80,7 @@ public sealed record SharedTables(
     public IEnumerable<string> ServiceWarnings => ((TableAcceptors)Sets).ServiceWarnings;
 
     /// <summary>
-    /// Returns the dependencies that the repair of this store's votes needs. Repair looks only for missing votes, and does not scrub the
+    /// Returns the dependencies that the repair of this store's votes needs. Repair looks only for missing votes, and does not verify the
     /// stored ones, since reading every record would be billed.
     /// </summary>
     /// <param name="notes">Saves how far the search for missing votes has got.</param>
@@ -88,7 +93,10 @@ public sealed record SharedTables(
     public async Task<string> VerifyAsync(int acceptor, CancellationToken cancellationToken) =>
         (await ((TableAcceptors)Sets).VerifyAsync(acceptor, cancellationToken)).Connection;
 
-    /// <summary>Records which timeline a restored store continues on. Call it only before any process has served the store.</summary>
+    /// <summary>
+    /// Records a restored store's timeline, which identifies the history that it continues with after the restore. Call it only before any
+    /// process has served the store.
+    /// </summary>
     /// <exception cref="StoreException">It may or may not have been saved.</exception>
     public ValueTask EnterAsync(Proofs.Timeline timeline, CancellationToken cancellationToken) =>
         ((TableAcceptors)Sets).EnterAsync(timeline, cancellationToken);
@@ -101,7 +109,8 @@ public sealed record SharedTables(
     /// <param name="connections">One connection for all acceptors, or one for each.</param>
     /// <param name="acceptors">1, 3, 5 or 7; null to keep the store's number. A new store then gets one for each connection.</param>
     /// <param name="origin">
-    /// The prefix of the shards' origins; null to keep the store's. A new store then gets <c>synod/</c> and the first 12 digits of its id.
+    /// The prefix of the names of the shards' logs in checkpoints; null to keep the store's. A new store then gets <c>synod/</c> and the
+    /// first 12 digits of its id.
     /// </param>
     /// <param name="serviceId">The service id; null to keep the store's. A new store then gets <c>synod</c>.</param>
     /// <param name="signerOf">
@@ -111,8 +120,8 @@ public sealed record SharedTables(
     /// <param name="cancellationToken">Cancels the opening.</param>
     /// <param name="isRestore">True to have a new store refuse all other openings until <see cref="EndRestoreAsync"/>.</param>
     /// <param name="maxFormat">
-    /// The highest store format that a new store may get. A store on three or more storage accounts normally has no primary account, but
-    /// needs one if this limit is below 8.
+    /// The highest store format that a new store may get. A store on three or more storage accounts normally is created without a primary
+    /// account (a single account that holds its metadata), but needs one if this limit is below 8.
     /// </param>
     /// <exception cref="TableStoreException">The store cannot be used; the message is for an operator.</exception>
     public static async Task<SharedTables> OpenOrCreateAsync(
@@ -177,8 +186,8 @@ public sealed record SharedTables(
             await OpenExistingAsync(StoreTables.Of(backend, connections), serviceId, StoreUse.Command, cancellationToken, leaving));
 
     /// <summary>
-    /// Makes another storage account the store's primary account, after the old one was lost. The API keys were in the lost account, so the
-    /// new one has none. No server or silo may be running on the store.
+    /// Makes another storage account the store's primary account, which holds its metadata, after the old one was lost. The API keys were
+    /// in the lost account, so the new one has none. No server or silo may be running on the store.
     /// </summary>
     /// <param name="connections">The connections of the acceptors that are left.</param>
     /// <param name="home">The connection to the new primary account.</param>

@@ -6,7 +6,7 @@ namespace Synod.Storage.Tables;
 /// Sends requests to the table services (storage accounts or databases) of a store without a primary account. Toward a majority, a
 /// service's response counts once for each acceptor that the service holds. It is thread-safe.
 /// </summary>
-/// <param name="plan">Returns the newest plan of acceptors that this process knows.</param>
+/// <param name="plan">Returns the newest version of the store's list of acceptors that this process knows.</param>
 internal sealed class StoreAccounts(
     StoreSearch search, AcceptorAddresses addresses, StoreRow store, Func<AcceptorPlan> plan, TimeProvider clock)
 {
@@ -23,12 +23,14 @@ internal sealed class StoreAccounts(
     public bool AcceptsMinority { get; init; }
 
     /// <summary>
-    /// New addresses of acceptors that this process is about to write to the plan. Requests already use them in place of the plan's
-    /// addresses.
+    /// New addresses of acceptors that this process is about to write to the store's list of acceptors. Requests already use them in place
+    /// of the listed addresses.
     /// </summary>
     public IReadOnlyList<AcceptorPlace> Expected { get; set; } = [];
 
-    /// <summary>The table services that this process was given connections to, and the usable ones that the plan names.</summary>
+    /// <summary>
+    /// The table services that this process was given connections to, and the usable ones that the store's list of acceptors names.
+    /// </summary>
     public IEnumerable<StoreTables> Reachable => search.Services.Concat(addresses.UsableIn(plan())).DistinctBy(tables => tables.ToString());
 
     /// <inheritdoc cref="StoreSearch.Connect"/>
@@ -37,7 +39,7 @@ internal sealed class StoreAccounts(
     public AcceptorAccount Of(AcceptorPlace place) => _accounts.GetOrAdd(
         Expected.FirstOrDefault(one => one.Number == place.Number, place), static (place, self) => self.Open(place), this);
 
-    /// <summary>The votes of an acceptor; null if the plan does not have it.</summary>
+    /// <summary>The votes of an acceptor; null if the store has no acceptor with that number.</summary>
     public LateVotes? VotesOf(int number) => plan().Find(number) is { } place ? Of(place).Votes : null;
 
     /// <summary>
@@ -49,7 +51,7 @@ internal sealed class StoreAccounts(
 
     /// <summary>
     /// Sends a request to every table service, and returns the responses of a majority of the acceptors. During a change of acceptors, the
-    /// majority is that of <see cref="AcceptorPlan.Newest"/>.
+    /// majority is that of the new set (<see cref="AcceptorPlan.Newest"/>).
     /// </summary>
     /// <exception cref="StoreException">No majority answers.</exception>
     public Task<IReadOnlyList<T>> AskAsync<T>(Func<StoreTables, CancellationToken, Task<T>> ask, CancellationToken cancellationToken) =>
@@ -57,7 +59,7 @@ internal sealed class StoreAccounts(
 
     /// <summary>
     /// Sends a write to every table service, and waits for a majority of the acceptors. During a change of acceptors, the majority is that
-    /// of <see cref="AcceptorPlan.Newest"/>.
+    /// of the new set (<see cref="AcceptorPlan.Newest"/>).
     /// </summary>
     /// <exception cref="StoreException">No majority answers.</exception>
     public async ValueTask WriteAsync(Func<StoreTables, CancellationToken, ValueTask> write, CancellationToken cancellationToken) =>

@@ -6,7 +6,8 @@ namespace Synod.Storage.Tables;
 /// <param name="Data">The directory in which the process records the store that it serves, or null to record nothing.</param>
 /// <param name="MustExist">True if the process must never create a store.</param>
 /// <param name="RefusesSuccessor">
-/// True if the process must not create a store when the one that it served before had API keys or an origin chosen by the operator.
+/// True if the process must not create a store when the one that it served before had API keys or an origin (its name in checkpoints)
+/// chosen by the operator.
 /// </param>
 public sealed record CreationRules(string? Data, bool MustExist, bool RefusesSuccessor);
 

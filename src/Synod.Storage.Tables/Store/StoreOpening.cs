@@ -148,8 +148,8 @@ internal sealed class StoreOpening(
 
     private void RequireMatch(StoreSearch search, StoreTables home, StoreRow first, ICheckpointSigner signer)
     {
-        // While the store has its original acceptors, several connections must be exactly one for each acceptor. A finished store without a
-        // primary account is exempt, since it opens with connections to any majority.
+        // If several connections are given, there must be exactly one for each acceptor, as long as the acceptors were never changed. A
+        // fully created store without a primary account is exempt, since it opens with connections to any majority.
         var asked = acceptors;
         if (first.Plan is null && services.Count > 1 && (first.Mode == StoreMode.Home || !first.Complete))
         {

@@ -5,19 +5,21 @@ using Synod.Proofs;
 
 namespace Synod.Storage.Tables;
 
-/// <summary>Where a store on tables keeps its plan of acceptors, its store format and its API keys.</summary>
+/// <summary>Where a store on tables keeps its plan (the list of its acceptors), its store format and its API keys.</summary>
 internal enum StoreMode
 {
-    /// <summary>One storage account, the primary account or "home", has the authoritative plan, format and API keys.</summary>
+    /// <summary>One storage account, the primary account or "home", has the authoritative list of acceptors, format and API keys.</summary>
     Home,
 
     /// <summary>
-    /// <c>synod store upgrade</c> is moving the plan, format and API keys out of the primary account. No other process may use the store
-    /// meanwhile.
+    /// <c>synod store upgrade</c> is moving the list of acceptors, the format and API keys out of the primary account. No other process may
+    /// use the store meanwhile.
     /// </summary>
     Upgrading,
 
-    /// <summary>The plan, format and API keys are replicated, and can be read from any majority of the acceptors.</summary>
+    /// <summary>
+    /// The list of acceptors, the format and API keys are replicated, and can be read from any majority of the acceptors.
+    /// </summary>
     Majority,
 }
 
@@ -28,7 +30,9 @@ internal enum StoreMode
 /// <param name="StoreId">The store's id: 16 random bytes, in hex.</param>
 /// <param name="Acceptor">The acceptor's number, from 1. It is 0 in the row of a primary account that has replaced a lost one.</param>
 /// <param name="Acceptors">How many acceptors the store began with: 1, 3, 5 or 7.</param>
-/// <param name="Origin">The prefix of the shards' origins (docs/reference/formats.md, "Checkpoint").</param>
+/// <param name="Origin">
+/// The prefix of each shard's origin, the name of its log in checkpoints (docs/reference/formats.md, "Checkpoint").
+/// </param>
 /// <param name="ServiceId">The prefix of the keys of the votes.</param>
 /// <param name="CreatedAt">When the store was created, RFC 3339.</param>
 /// <param name="SigningKey">SHA-256 of the signing key's public half (SPKI), in hex.</param>
@@ -48,12 +52,14 @@ internal sealed record StoreRow(
     private const string PartitionKey = "store";
 
     /// <summary>
-    /// The plan of the acceptors, or null if they were never changed. Only the plan in a primary account's row is authoritative. In any
-    /// other row it is a copy, which may be outdated.
+    /// The plan, which lists the store's acceptors, or null if they were never changed. Only the plan in a primary account's row is
+    /// authoritative. In any other row it is a copy, which may be outdated.
     /// </summary>
     public AcceptorPlan? Plan { get; init; }
 
-    /// <summary>The store's timeline.</summary>
+    /// <summary>
+    /// The store's timeline, which identifies its history. A recovery with data loss, such as a restore, starts a new timeline.
+    /// </summary>
     public Timeline Timeline { get; init; }
 
     /// <summary>
@@ -96,12 +102,12 @@ internal sealed record StoreRow(
         select (int.TryParse(words[0], CultureInfo.InvariantCulture, out var number) ? number : 0, words[^1]);
 
     /// <summary>
-    /// True once the plan in this row includes the row's own acceptor. A refused change of acceptors leaves a row for which this stays
-    /// false, and whose acceptor has no votes.
+    /// True once the list of acceptors in this row includes the row's own acceptor. A refused change of acceptors leaves a row for which
+    /// this stays false, and whose acceptor has no votes.
     /// </summary>
     public bool HasJoined => Acceptor <= PlanOrFirst.Highest;
 
-    /// <summary><see cref="Plan"/>, or the one that the store began with.</summary>
+    /// <summary>The store's list of acceptors: <see cref="Plan"/> or, if that is null, the list that the store began with.</summary>
     public AcceptorPlan PlanOrFirst => Plan ?? AcceptorPlan.First(Acceptors);
 
     /// <summary>Reads an acceptor's row; null if there is none.</summary>
@@ -115,8 +121,8 @@ internal sealed record StoreRow(
         [.. (await table.ReadPartitionAsync(PartitionKey, cancellationToken)).Select(Of).OrderBy(row => row.Acceptor)];
 
     /// <summary>
-    /// Returns this row with the given plan. It also raises the store format if necessary, so that a version of Synod that does not know
-    /// plans refuses the store instead of using the original acceptors.
+    /// Returns this row with the given plan, a changed list of acceptors. It also raises the store format if necessary, so that a version
+    /// of Synod that does not know plans refuses the store instead of using the original acceptors.
     /// </summary>
     public StoreRow With(AcceptorPlan plan) => this with { Plan = plan, Format = Math.Max(Format, StoreFormats.WithAcceptorPlans) };
 
@@ -148,8 +154,8 @@ internal sealed record StoreRow(
     };
 
     /// <summary>
-    /// Returns this row converted for a store without a primary account, with the mode, the index's secret and the acceptors' addresses
-    /// that all such a store's rows share.
+    /// Returns this row converted for a store without a primary account. It sets the values that are the same in all rows of such a store:
+    /// the mode, the index's secret and the acceptors' addresses.
     /// </summary>
     public StoreRow WithoutHome(StoreTables first, byte[] indexSecret, Func<AcceptorPlace, string> addressOf) => this with
     {

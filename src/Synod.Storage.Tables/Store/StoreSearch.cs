@@ -9,7 +9,7 @@ namespace Synod.Storage.Tables;
 /// <remarks>
 /// A store's primary account, or <em>home</em>, has the authoritative row, the API keys, the checkpoints and the list of silos. It is the
 /// table service of the first acceptor, and keeps that role when the acceptor is replaced, until <see cref="MoveHomeAsync"/> picks another
-/// service. A store in <see cref="StoreMode.Majority"/> has no primary account.
+/// service. A store in the mode <see cref="StoreMode.Majority"/> has no primary account.
 /// </remarks>
 internal sealed class StoreSearch
 {
@@ -26,8 +26,8 @@ internal sealed class StoreSearch
     public IReadOnlyList<(StoreTables Service, StoreRow Row)> Rows => _rows;
 
     /// <summary>
-    /// True for a store without a primary account. One complete row in <see cref="StoreMode.Majority"/> is proof enough, because a creation
-    /// or upgrade writes such a row only after it has prepared all acceptors' rows.
+    /// True for a store without a primary account. One complete row with the mode <see cref="StoreMode.Majority"/> is proof enough, because
+    /// a creation or upgrade writes such a row only after it has prepared all acceptors' rows.
     /// </summary>
     public bool IsMajority => _rows.Any(one => one.Row is { Mode: StoreMode.Majority, Complete: true });
 
@@ -39,8 +39,8 @@ internal sealed class StoreSearch
     public StoreException? Failure { get; }
 
     /// <summary>
-    /// The primary account and its row, or null if none was found. If several services claim that role, the one with the newest plan is
-    /// chosen.
+    /// The primary account, which holds the store's metadata, and its row, or null if none was found. If several services claim that role,
+    /// the one with the newest list of acceptors is chosen.
     /// </summary>
     public (StoreTables Service, StoreRow Row)? Home => Newest(_rows.Where(one => one.Row.Acceptor <= 1));
 
@@ -88,7 +88,7 @@ internal sealed class StoreSearch
 
     /// <summary>
     /// Returns the table service for a connection. If one of <see cref="Services"/> has the same address, that one is returned, so that
-    /// credentials given as <c>--store</c> override those saved in the plan and can be rotated.
+    /// credentials given as <c>--store</c> override those saved in the store's list of acceptors, and can be rotated.
     /// </summary>
     public StoreTables Connect(string connection)
     {
@@ -103,8 +103,8 @@ internal sealed class StoreSearch
     public StoreTables ConnectExactly(string connection) => _connected.GetOrAdd(connection, Services[0].Other);
 
     /// <summary>
-    /// For a store without a primary account, returns the row with the newest plan, and its table service. Rows that were copied from
-    /// another service are considered only if there is no original row.
+    /// For a store without a primary account, returns the row with the newest list of acceptors, and its table service. Rows that were
+    /// copied from another service are considered only if there is no original row.
     /// </summary>
     /// <exception cref="TableStoreException">The connections lead to several stores.</exception>
     public (StoreTables Service, StoreRow Row) DescribeMajority()
@@ -188,8 +188,8 @@ internal sealed class StoreSearch
         && Services.Index().All(one => !AcceptorsIn(one.Item).Any() || AcceptorsIn(one.Item).Contains(one.Index + 1));
 
     /// <summary>
-    /// Makes a table service the primary account of a store that has lost its primary account. The service gets the newest plan found in
-    /// the remaining rows. No server or silo may be running on the store.
+    /// Makes a table service the primary account of a store that has lost its primary account. The service gets the newest list of
+    /// acceptors found in the remaining rows. No server or silo may be running on the store.
     /// </summary>
     /// <param name="home">The new primary account.</param>
     /// <param name="lost">The acceptor that the operator has declared lost.</param>
@@ -203,7 +203,7 @@ internal sealed class StoreSearch
         var set = row.PlanOrFirst.Acceptors;
 
         // Require the operator to declare an acceptor of the old primary account lost. That account may merely be unreachable or missing
-        // from the connections, and a second primary account would give the store two conflicting plans.
+        // from the connections, and a second primary account would give the store two conflicting lists of acceptors.
         var inHome = set.Where(place => place.Number == 1 || (place.At.Length == 0 && place.Number > row.Acceptors)).ToArray();
         if (inHome.Length > 0 && !inHome.Any(place => place.Number == lost))
         {
@@ -247,7 +247,8 @@ internal sealed class StoreSearch
     };
 
     // Throws if a row could not be parsed, unless the store has no primary account. In such a store, an unreadable row only makes its
-    // acceptor lost. That is safe for a store format that is too new, because it is in a majority of the rows, so the store does not open.
+    // acceptor lost. That is safe even if the row is unreadable because its store format is too new. Such a format is in a majority of the
+    // rows, so most acceptors count as lost, and the store does not open.
     private StoreSearch RequireReadable() => Unreadable is { } error && !IsMajority ? throw error : this;
 
     private bool IsEnough(bool isServing)
@@ -257,15 +258,16 @@ internal sealed class StoreSearch
             return isServing && HasHomeAndAllButOne();
         }
 
-        // An acceptor with an address in the plan counts as found, since it can be reached without the given connections.
+        // An acceptor with an address in the store's list of acceptors counts as found, since it can be reached without the given
+        // connections.
         var (_, row) = DescribeMajority();
         var set = row.PlanOrFirst.Newest;
         return 2 * set.Count(place => place.At.Length > 0 || ServiceOf(row, place.Number) is not null) > set.Count;
     }
 
-    // True if the primary account was found, and at most one of three or more services has shown no row. With two such services, it would
-    // be unclear which holds which acceptor. No row may have a newer plan than the primary account's, because that would mean that the role
-    // has moved to another account.
+    // True if the store can be opened without waiting for the last table service: the primary account was found, and at most one of three
+    // or more services has shown no row. With two such services, it would be unclear which holds which acceptor. Also, no row may have a
+    // newer list of acceptors than the primary account's row, which would mean that another account has become the primary.
     private bool HasHomeAndAllButOne() => Services.Count > 2 && Services.Count(service => !AcceptorsIn(service).Any()) <= 1
         && Home is { Row: var home } && _rows.All(one => one.Row.PlanOrFirst.Revision <= home.PlanOrFirst.Revision);
 

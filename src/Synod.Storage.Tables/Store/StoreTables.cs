@@ -43,7 +43,9 @@ internal sealed class StoreTables
     /// <summary>The table of the acceptors' Paxos votes.</summary>
     public IVoteTable Votes => _service.Votes;
 
-    /// <summary>The table of the alarms, timers and other rows about sleeping ledgers (see <see cref="TableAlarmStore"/>).</summary>
+    /// <summary>
+    /// The table of the rows about idle ledgers that were closed, such as when to wake each (see <see cref="TableAlarmStore"/>).
+    /// </summary>
     public IStoreTable Alarms { get; }
 
     public StoredCheckpoints Checkpoints => field ??= new(_service);
@@ -167,6 +169,6 @@ internal sealed class StoreTables
 /// <summary>Why an acceptor was not found in its service.</summary>
 /// <param name="IsSilent">True if the service gave no answer, so that it may still have the acceptor.</param>
 /// <param name="IsMisplaced">
-/// True if the store's plan and the connections given as <c>--store</c> disagree on the acceptor's address.
+/// True if the store's list of acceptors and the connections given as <c>--store</c> disagree on the acceptor's address.
 /// </param>
 internal sealed record AcceptorLoss(string Why, bool IsSilent = false, bool IsMisplaced = false);

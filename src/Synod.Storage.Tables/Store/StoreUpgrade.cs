@@ -3,8 +3,8 @@ using Synod.Ledger;
 namespace Synod.Storage.Tables;
 
 /// <summary>
-/// Implements <c>synod store upgrade</c>, which ends a store's dependence on its primary account (docs/internals/acceptors.md, "Stores
-/// without a home").
+/// Implements <c>synod store upgrade</c>, which ends a store's dependence on its primary account, the one storage account that holds its
+/// metadata (docs/internals/acceptors.md, "Stores without a home").
 /// </summary>
 /// <remarks>
 /// All servers and silos must be stopped. The upgrade first marks every acceptor's row so that no process can start. It then copies the API
@@ -92,7 +92,8 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         return !search.IsMajority;
     }
 
-    // Repeats the search, and includes the storage accounts that are named in the plan but were not given as connections.
+    // Repeats the search for the acceptors' rows. It adds the storage accounts that are in the store's list of acceptors but were not given
+    // as connections.
     private static Task<StoreSearch> SearchAllAsync(StoreSearch search, CancellationToken cancellationToken)
     {
         var row = search.Rows.MaxBy(one => one.Row.PlanOrFirst.Revision).Row;
@@ -147,8 +148,8 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
 
     private bool MaySkip(StoreSearch search) => SkipsLost && search.Rows.Any(one => one.Row.Mode != StoreMode.Home);
 
-    // True if the primary account is lost, but the upgrade had already copied its data and can finish without it. A row that names its own
-    // account proves this, because the upgrade writes that name only after it has copied everything else.
+    // True if the primary account is lost, but the upgrade had already copied its data and can finish without it. Any acceptor's row with
+    // an Account value proves the copy, because the upgrade writes that value only after it has copied everything else.
     private bool HasLostHomeAfterCopy(StoreSearch search) => SkipsLost && !search.IsMajority && search.Home is null
         && search.Rows.Any(one => one.Row.Mode == StoreMode.Upgrading && one.Service.IsOriginal(one.Row));
 
@@ -205,7 +206,7 @@ public sealed class StoreUpgrade(ITableBackend backend, IReadOnlyList<string> co
         return store;
     }
 
-    // Closes the store to all other processes. Afterwards no process can start on it, its plan of acceptors cannot change, and a silo that
+    // Closes the store to all other processes. Afterwards no process can start on it, its set of acceptors cannot change, and a silo that
     // was only paused exits when it resumes.
     private async Task CloseAsync(OldStore store, CancellationToken cancellationToken)
     {

@@ -6,8 +6,8 @@ namespace Synod.Storage.Tables;
 internal abstract partial class TableAcceptors
 {
     /// <summary>
-    /// Writes new addresses of acceptors to the plan, unless it already has them. This is allowed during a change of acceptors, because
-    /// that change may be stalled by the very acceptor that has moved.
+    /// Writes new addresses of acceptors to the store's list of acceptors (the plan), unless it already has them. This is allowed during a
+    /// change of acceptors, because that change may be stalled by the very acceptor that has moved.
     /// </summary>
     /// <param name="typed">The acceptors' numbers and new connections.</param>
     /// <param name="cancellationToken">Cancels the call. The plan may be written all the same.</param>
@@ -24,7 +24,8 @@ internal abstract partial class TableAcceptors
         RequireOneUserEach(renamed);
         await Task.WhenAll(renamed.Select(place => RequireMovedAsync(place, cancellationToken)));
 
-        // Use the new addresses at once: writing the plan may need a majority, and too few acceptors may be left at the old addresses.
+        // Use the new addresses at once: recording them in the store may need a majority, and too few acceptors may be left at the old
+        // addresses.
         await ExpectAsync(renamed, cancellationToken);
         await RefreshAsync(cancellationToken);
         var next = WithAddresses(Plan, renamed);
@@ -36,7 +37,9 @@ internal abstract partial class TableAcceptors
         await AdoptAsync(next);
     }
 
-    /// <summary>Makes this process contact the given acceptors at their new addresses, before those addresses are in the plan.</summary>
+    /// <summary>
+    /// Makes this process contact the given acceptors at their new addresses, before those addresses are recorded in the store.
+    /// </summary>
     protected virtual Task ExpectAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken) => Task.CompletedTask;
 
     // AcceptorPlan.Rename cannot be used here. It treats acceptors with equal addresses as one node, and the acceptors that a store on
@@ -94,8 +97,9 @@ internal abstract partial class TableAcceptors
             }
         }
 
-        // The plan stores no passwords, so an original database that is still running often rejects this command, and the check above
-        // misses it. Refuse in that case, unless one database holds all acceptors and so never votes together with another.
+        // Refuse if the database at the old address rejects the password, since it may still be running, unseen by the check above. That is
+        // common, because the stored addresses have no passwords. The exception is a store with all acceptors in one database, which never
+        // votes together with another database.
         var isAlone = Plan.All.All(one => Search.HolderOf(Row, one.Number) == tables);
         if (!isAlone && (planned is null ? Search.Services : [planned]).FirstOrDefault(one => one.RefusesPassword) is { } running)
         {

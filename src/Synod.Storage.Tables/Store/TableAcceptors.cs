@@ -6,7 +6,7 @@ namespace Synod.Storage.Tables;
 
 /// <summary>
 /// The acceptors of a store on tables. This base class creates new acceptors, reaches retired ones and reports lost ones.
-/// <see cref="HomeAcceptors"/> and <see cref="MajorityAcceptors"/> differ in where they keep the plan of acceptors and the store format.
+/// <see cref="HomeAcceptors"/> and <see cref="MajorityAcceptors"/> differ in where they keep the list of acceptors and the store format.
 /// </summary>
 /// <param name="search">The table services that the process was given, and the rows found in them when the store was opened.</param>
 /// <param name="description">The row that described the store when it was opened.</param>
@@ -16,7 +16,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
 {
     public override bool KeepsAlarms => true;
 
-    // The plan is polled only every few seconds, because each read is a billed request.
+    // The store's list of acceptors is polled only every few seconds, because each read is a billed request.
     public override TimeSpan PollInterval { get; } = TimeSpan.FromSeconds(5);
 
     public override (string Store, string Place)? CommandArguments => ("--store CONNECTION", "CONNECTION");
@@ -30,7 +30,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
     /// <summary>The warnings of the services whose acceptors are not reported as lost.</summary>
     public IEnumerable<string> ServiceWarnings => ServicesInUse.Select(tables => tables?.Warning).OfType<string>().Distinct();
 
-    /// <summary>The <see cref="ITableService.LostCommits"/> of each service.</summary>
+    /// <summary>A warning for each table service in use that has lost committed writes (<see cref="ITableService.LostCommits"/>).</summary>
     public IEnumerable<string> LostCommits => ServicesInUse.Select(tables => tables?.LostCommits).OfType<string>().Distinct();
 
     /// <summary>
@@ -43,7 +43,7 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
 
     protected AcceptorAddresses Addresses { get; } = new(search, description, use == StoreUse.Reading);
 
-    /// <summary>The addresses that the store's acceptors have had, retired and forgotten ones included.</summary>
+    /// <summary>The addresses that the store's acceptors have had, including acceptors that were retired or are no longer listed.</summary>
     protected IEnumerable<(int Acceptor, string Address)> KnownAddresses => search.Rows.SelectMany(one => one.Row.KnownAddresses).Concat(
         from place in Plan.All.Concat(Plan.Retired)
         let tables = place.At.Length > 0 ? search.Connect(place.At) : search.ServiceOf(Row, place.Number)
@@ -70,7 +70,9 @@ internal abstract partial class TableAcceptors(StoreSearch search, StoreRow desc
     /// </summary>
     public abstract Task<StoreTables> VerifyAsync(int number, CancellationToken cancellationToken);
 
-    /// <summary>Returns the secret and the name of the table service from which the keys of an index in blobs are derived.</summary>
+    /// <summary>
+    /// Returns the two inputs from which the keys of an index in blobs are derived: a secret, and the name of a table service.
+    /// </summary>
     public abstract Task<(byte[] Secret, string Account)> ReadIndexSecretAsync(CancellationToken cancellationToken);
 
     /// <inheritdoc cref="SharedTables.EndRestoreAsync"/>
