@@ -25,6 +25,7 @@ public partial class QuoteTests
     [InlineData("src/Synod.Orleans.Host/README.md")]
     [InlineData("src/Synod.Orleans.Gateway/README.md")]
     [InlineData("docs/guides/orleans.md")]
+    [InlineData("docs/guides/orleans-client.md")]
     [InlineData("docs/operate/tenants.md")]
     [InlineData("docs/guides/logins.md")]
     public void Code_in_the_manual_is_in_a_sample(string page)
