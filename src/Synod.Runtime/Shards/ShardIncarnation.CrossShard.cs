@@ -97,7 +97,26 @@ internal sealed partial class ShardIncarnation
 
         ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindWhileOpenAsync(int next) => next < shards.Count
             ? shards[next]._chain.Index.WhileOpenAsync(() => FindWhileOpenAsync(next + 1))
-            : shards[0]._ports.Index.FindHoldersAsync(keys, ids, cancellationToken);
+            : FindInAllAsync();
+
+        async ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindInAllAsync()
+        {
+            try
+            {
+                return await shards[0]._ports.Index.FindHoldersAsync(keys, ids, cancellationToken);
+            }
+            catch (InsufficientMemoryException)
+            {
+                // The index of one shard has run out of memory earlier, and that shard must open again. The exception names no shard,
+                // so the last one would take it for its own. Repeating the lookup in each shard alone lets the right one notice.
+                foreach (var shard in shards)
+                {
+                    await shard._chain.Index.FindTransactionsAsync(shard.Key, ids, cancellationToken);
+                }
+
+                throw;
+            }
+        }
     }
 
     /// <summary>

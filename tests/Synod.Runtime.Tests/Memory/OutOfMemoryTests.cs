@@ -49,6 +49,29 @@ public sealed class OutOfMemoryTests
     }
 
     [Fact]
+    public async Task A_lookup_in_all_shards_reopens_the_one_whose_index_has_run_out_of_memory()
+    {
+        await using var machine = new Machine { Options = Options, Clock = Simulated.Time };
+        var server = await machine.StartWithBankAsync(4);
+        await server.SubmitOneAsync(Pay("first", "world", "a", 1));
+        await Simulated.RunUntilIdleAsync();
+        var closed = new List<ShardKey>();
+        machine.Index.OnClose = key =>
+        {
+            closed.Add(key);
+            return Task.CompletedTask;
+        };
+
+        machine.Index.Torn = BankShard;
+        await Record.ExceptionAsync(async () => await server.SubmitOneAsync(Pay("second", "world", "a", 10)));
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal([BankShard], closed);
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("second", "world", "a", 10)));
+        Assert.Equal("11", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
     public async Task Meanwhile_it_refuses_callers_has_freed_its_state_and_is_named_and_the_process_stays_ready()
     {
         await using var machine = new Machine { Options = Options, Clock = Simulated.Time };

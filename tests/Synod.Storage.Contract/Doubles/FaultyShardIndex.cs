@@ -55,6 +55,11 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     public async ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindTransactionsAsync(
         ShardKey shard, IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken)
     {
+        if (shard == Torn)
+        {
+            throw new InsufficientMemoryException("The index must be opened again.");
+        }
+
         await BeforeFind(ids).WaitAsync(cancellationToken);
         var found = await _rows.FindTransactionsAsync(shard, ids, cancellationToken);
         await (ids.Count > 0 ? AfterFind() : Task.CompletedTask).WaitAsync(cancellationToken);
@@ -104,7 +109,18 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
 
     public Func<ShardKey, Task> OnClose { get; set; } = _ => Task.CompletedTask;
 
-    public async ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken) => await OnClose(shard);
+    /// <summary>A shard whose lookups fail until it is closed, as after a flush that has run out of memory; null for none.</summary>
+    public ShardKey? Torn { get; set; }
+
+    public async ValueTask CloseAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        if (shard == Torn)
+        {
+            Torn = null;
+        }
+
+        await OnClose(shard);
+    }
 
     public ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
