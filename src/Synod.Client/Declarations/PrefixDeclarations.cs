@@ -11,14 +11,22 @@ internal sealed record PrefixDeclaration(string Prefix, LedgerDeclaration Ledger
 /// nothing for each ledger, and a ledger that sleeps keeps its chart until it is used.
 /// </summary>
 internal sealed partial class PrefixDeclarations(
-    IEnumerable<PrefixDeclaration> prefixes, IEnumerable<LedgerDeclaration> named, ILogger<LedgerDeclarations> log)
+    IEnumerable<PrefixDeclaration> prefixes, IEnumerable<LedgerDeclaration> named, ILogger<LedgerDeclarations> log,
+    TimeProvider? time = null)
 {
+    // The store's format may stay too low for a declared chart for weeks. Each write would otherwise cost three further requests.
+    private static readonly TimeSpan PauseForFormat = TimeSpan.FromSeconds(10);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrefixDeclaration[] _longestFirst = [.. prefixes.OrderByDescending(one => one.Prefix.Length)];
     private readonly HashSet<LedgerName> _exempt = [LedgerName.Directory, .. named.Select(ledger => ledger.Name)];
 
     // An entry for each declared ledger that this process has created or written to.
     private readonly ConcurrentDictionary<LedgerName, ChartState> _states = new();
     private readonly ConcurrentDictionary<LedgerName, Task> _runningChecks = new();
+
+    // When each declaration's chart was last refused for the store's format. That refusal holds for all ledgers.
+    private readonly ConcurrentDictionary<LedgerDeclaration, long> _refusedForFormatAt = new(ReferenceEqualityComparer.Instance);
 
     private enum ChartState
     {
@@ -72,7 +80,7 @@ internal sealed partial class PrefixDeclarations(
     /// <summary>Gives a declared ledger its chart, unless this process has done so. If this fails, the write must not be sent.</summary>
     public Task BeforeWriteAsync(LedgerName ledger, IChartAccess charts, CancellationToken cancellationToken)
     {
-        if (IsSettled(ledger) || Find(ledger) is not { Chart: not null } declared)
+        if (IsSettled(ledger) || Find(ledger) is not { Chart: not null } declared || WaitsForFormat(declared))
         {
             return Task.CompletedTask;
         }
@@ -81,6 +89,9 @@ internal sealed partial class PrefixDeclarations(
     }
 
     private bool IsSettled(LedgerName ledger) => _states.GetValueOrDefault(ledger) == ChartState.Settled;
+
+    private bool WaitsForFormat(LedgerDeclaration declared) =>
+        _refusedForFormatAt.TryGetValue(declared, out var at) && _time.GetElapsedTime(at) < PauseForFormat;
 
     private LedgerDeclaration? Find(LedgerName ledger)
     {
@@ -130,6 +141,11 @@ internal sealed partial class PrefixDeclarations(
         }
         catch (SynodProblemException e) when (e.Status is 403 or 409 or 422)
         {
+            if (e.Problem.Code == ProblemCodes.UpgradeIncomplete)
+            {
+                _refusedForFormatAt[declared] = _time.GetTimestamp();
+            }
+
             if (_states.TryAdd(ledger, ChartState.Refused))
             {
                 LogRefused(log, ledger, e.Message);

@@ -33,9 +33,9 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
         {
             return ResponseMapper.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken));
         }
-        catch (RefusedException e)
+        catch (Exception e) when (e is RefusedException or UpgradeIncompleteException)
         {
-            var problem = ProblemMapper.ProblemOf(e.Why);
+            var problem = ProblemMapper.ProblemOf(e);
             throw new SynodProblemException(problem.Type.Status, Client.Problem.Of(problem.Type.Name, problem.Detail));
         }
     }

@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
@@ -149,6 +150,23 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_chart_that_waits_for_an_upgrade_is_tried_again_only_after_a_pause()
+    {
+        var time = new FakeTimeProvider();
+        await (await StartAsync(Mode.InProcess, First)).CreateLedgerAsync(Acme);
+        var app = await StartAsync(Mode.OverHttp, Second, time);
+        _intercept = request => request == "PUT chart" ? ProblemOf(HttpStatusCode.Conflict, ProblemCodes.UpgradeIncomplete) : null;
+
+        await app.SubmitAsync(Acme, Pay("one"));
+        await app.SubmitAsync(Acme, Pay("two"));
+        Assert.Equal(["GET chart", "PUT chart", "POST transactions", "POST transactions"], _requests);
+
+        _intercept = _ => null;
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.True((await app.SubmitAsync(Acme, Pay("three", to: "fees"))).IsNew);
+    }
+
+    [Fact]
     public async Task A_key_that_may_not_set_the_chart_writes_anyway_and_asks_only_once()
     {
         await (await StartAsync(Mode.InProcess, First)).CreateLedgerAsync(Acme);
@@ -231,6 +249,25 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
             text, Assert.Throws<ArgumentException>(() => services.DeclareSynodLedgers(prefix, ledgers)).Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_chart_that_the_format_forbids_stops_no_payment()
+    {
+        var limited = First with
+        {
+            Chart = [Bank, Wallets with { DebitLimits = [new(LimitPeriod.Day, new Amount(100))] }],
+            EarlierCharts = [[Bank, Wallets]],
+        };
+        await using var app = await TestApplication.StartAsync(services => services
+            .AddSynodLedger(new SynodLedgerOptions { Data = Path.Combine(_data, "limited"), MaxFormat = 10 })
+            .DeclareSynodLedgers("tenant-", limited));
+        await app.OverHttp.CreateLedgerAsync(Acme);
+        await app.OverHttp.SetChartAsync(Acme, [Bank, Wallets]);
+
+        Assert.True((await app.Ledger.SubmitAsync(Acme, Pay("in-process"))).IsNew);
+        Assert.True((await app.OverHttp.SubmitAsync(Acme, Pay("over-http"))).IsNew);
+        Assert.Equal(1, (await app.Ledger.ReadChartAsync(Acme)).Revision);
+    }
+
     private static SubmitTransaction Pay(string id, string to = "wallets:ada") =>
         new(TransactionId.Parse(id), new Transfer(AccountId.Parse("bank"), AccountId.Parse(to), new Amount(1)));
 
@@ -246,11 +283,16 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
         return (ledger.Shards, ledger.TimeZone, ledger.Together, (await Staff.ReadChartAsync(name)).Revision);
     }
 
-    private async Task<ISynodClient> StartAsync(Mode mode, LedgerDeclaration tenants)
+    private async Task<ISynodClient> StartAsync(Mode mode, LedgerDeclaration tenants, TimeProvider? time = null)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
         builder.Services.DeclareSynodLedgers("tenant-", tenants);
+        if (time is not null)
+        {
+            builder.Services.AddSingleton(time);
+        }
+
         if (mode == Mode.InProcess)
         {
             builder.Services.AddSynodTestLedger(_ledger);
