@@ -72,6 +72,7 @@ public sealed class FairnessTests : IAsyncLifetime
 
     [Theory]
     [InlineData("accounts?text=Ada")]
+    [InlineData("accounts?limitUsedPercent=80")]
     [InlineData("transactions")]
     [InlineData("accounts/cash/entries")]
     [InlineData("balances?effectiveBefore=2026-01-01T00:00:00Z")]
