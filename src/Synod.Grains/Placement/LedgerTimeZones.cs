@@ -31,7 +31,8 @@ internal sealed class LedgerTimeZones(SiloShards shards, ILogger<LedgerTimeZones
             return LedgerCalendar.Utc;
         }
 
-        if (shards.FindListed(ledger)?.TimeZone is not { } zone)
+        // The first list outlasts a move of the ledger directory to another silo. The second one knows a new ledger sooner.
+        if ((shards.Find(ledger) ?? shards.FindListed(ledger))?.TimeZone is not { } zone)
         {
             return null;
         }
