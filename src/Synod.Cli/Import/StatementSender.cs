@@ -18,6 +18,7 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
 
     // An undo sends its reversals concurrently.
     private readonly ConcurrentDictionary<AccountId, bool> _unlimited = new();
+    private readonly Lazy<Task<LedgerDetails>> _details = new(() => client.ReadLedgerAsync(ledger, cancellationToken));
     private volatile bool _hasMetLimit;
     private volatile bool _wasRefusedByLimit;
     private volatile Problem? _refusalOfField;
@@ -154,7 +155,11 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
     {
         try
         {
-            foreach (var some in accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().Chunk(SynodClient.MaxAccounts))
+            // Each request stays within one shard. A read across shards waits until no account changes, which may be never.
+            var details = await _details.Value;
+            var layout = new ShardLayout(details.Shards, details.Together);
+            var byShard = accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().GroupBy(id => layout.ShardOf(id));
+            foreach (var some in byShard.SelectMany(ids => ids.Chunk(SynodClient.MaxAccounts)))
             {
                 var read = await client.ReadAccountsAsync(ledger, some, cancellationToken);
                 if (read.Any(account => account.DebitLimits is [_, ..]))

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Web;
+using Synod.Ledger;
 using Synod.Server;
 
 namespace Synod.Cli.Tests;
@@ -134,6 +136,18 @@ public sealed class ImportLimitTests : IAsyncLifetime, IDisposable
         Assert.Equal("balance 3000, used 8000", await CardAsync());
     }
 
+    [Fact]
+    public async Task An_import_does_not_wait_until_the_accounts_of_two_shards_stand_still()
+    {
+        var layout = Enumerable.Range(2, 14).Select(count => new ShardLayout(count))
+            .First(one => one.ShardOf(AccountId.Parse("card")) != one.ShardOf(AccountId.Parse("bank")));
+        await StartAsync(layout.Shards);
+
+        var run = await CliRun.Of(CliRun.Split($"import {Files} --ledger bank --server {_server!.Url}"), () => new BusyService(layout));
+
+        Assert.True(run.Code == ExitCode.Ok, run.ToString());
+    }
+
     private async Task StartAsync(int shards = 1, int? maxFormat = null)
     {
         _server = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0") { MaxFormat = maxFormat });
@@ -157,6 +171,27 @@ public sealed class ImportLimitTests : IAsyncLifetime, IDisposable
     {
         var card = (await RunAsync("account show card --json")).Json;
         return $"balance {card.GetProperty("balance")}, used {card.GetProperty("debitLimits")[0].GetProperty("used")}";
+    }
+
+    /// <summary>Fails each read of accounts on several shards, as a ledger does while one of them is busy.</summary>
+    private sealed class BusyService(ShardLayout layout) : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private const string Problem = """{"type": "urn:synod:problem:overloaded", "status": 503, "title": "The accounts change."}""";
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var ids = HttpUtility.ParseQueryString(request.RequestUri!.Query).GetValues("id") ?? [];
+            var isOfAccounts = request.RequestUri.AbsolutePath.EndsWith("/accounts", Ordinal);
+            if (!isOfAccounts || ids.Select(id => layout.ShardOf(AccountId.Parse(id))).Distinct().Count() <= 1)
+            {
+                return base.SendAsync(request, cancellationToken);
+            }
+
+            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.ServiceUnavailable)
+            {
+                Content = new StringContent(Problem, Encoding.UTF8, "application/problem+json"),
+            });
+        }
     }
 
     /// <summary>Responds to a JSON array of transactions as version 1.9 does if each has <c>pastLimits</c>.</summary>
