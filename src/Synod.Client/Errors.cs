@@ -8,7 +8,7 @@ public abstract class SynodException(string message, Exception? inner = null) : 
 
 /// <summary>
 /// The service has refused the request, and the <see cref="Client.Problem.Code"/> of its problem says why. The refused request had no
-/// effect, unless the status is 500: then its outcome is unknown.
+/// effect. A write that fails with status 500 throws <see cref="SynodOutcomeUnknownException"/> instead.
 /// </summary>
 public sealed class SynodProblemException(int status, Problem problem)
     : SynodException(Describe(status, problem))
