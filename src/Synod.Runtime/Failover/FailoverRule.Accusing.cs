@@ -83,7 +83,7 @@ internal sealed partial class FailoverRule
             return;
         }
 
-        // Without a majority of the acceptors this silo cannot demote a leader. So it then does not repeat its heartbeat to every silo.
+        // Without a majority of the acceptors this silo cannot demote a leader. A second roll call would then be useless.
         if (OtherLeaders.Any(one => IsAboutToBeSilent(one.Value) && (hasQuorum || !one.Value.MissesRollCall)))
         {
             CallRoll();

@@ -87,8 +87,8 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>
-    /// The sums of each shard, and for each shard the position from which to search for cross-shard postings that the sums count on only
-    /// some of their shards. <c>From</c> is null if the blocks around the summed position must be searched instead.
+    /// The sums of each shard. They may include only some parts of a cross-shard transaction, so <c>From</c> gives each shard's position
+    /// from which to search for such transactions. It is null if the blocks around the position of the sums must be searched instead.
     /// </returns>
     private async Task<(ShardSums[] Sums, ulong[]? From)> SumShardsAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {

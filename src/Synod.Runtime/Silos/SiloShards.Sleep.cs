@@ -33,8 +33,8 @@ internal sealed partial class SiloShards
     // being turned on, since opening all ledgers may take more memory than there is.
     private bool LedgersSleep => Alarms is { IsOn: true } || (Alarms is { IsRefused: false } && !IsJoiningAwakeCluster);
 
-    // True if this silo joins a running cluster whose store format is too old for closing idle ledgers. All ledgers there are open. But
-    // their leaders may write no alarms, the stored rows from which a silo normally learns which ledgers are open.
+    // True if this silo joins a running cluster whose store format is too old for closing idle ledgers. This silo must then open every
+    // ledger. It cannot rely on the alarms (the stored rows that name the open ledgers), because older leaders might not write them.
     private bool IsJoiningAwakeCluster => _hasStartedBesideOthers && _ports.Format?.FormatAtOpening < StoreFormats.WithSleeping;
 
     /// <summary>

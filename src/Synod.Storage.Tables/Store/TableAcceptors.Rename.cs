@@ -42,8 +42,8 @@ internal abstract partial class TableAcceptors
     /// </summary>
     protected virtual Task ExpectAsync(IReadOnlyList<AcceptorPlace> renamed, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // AcceptorPlan.Rename cannot be used here. It treats acceptors with equal addresses as one node, and the acceptors that a store on
-    // tables was created with all have the same, empty address.
+    // AcceptorPlan.Rename cannot be used here. It treats acceptors with equal addresses as one node. Here, however, all of
+    // the store's original acceptors have the same, empty address.
     private static AcceptorPlan WithAddresses(AcceptorPlan plan, AcceptorPlace[] renamed)
     {
         var moves = renamed.ToLookup(place => plan.Find(place.Number)?.At ?? throw Overtaken(), place => place.At);

@@ -28,8 +28,8 @@ internal abstract record MemberMessage
     public sealed record Proposed(Proposal Proposal) : MemberMessage;
 
     /// <summary>
-    /// A ballot that the sender has cast. <c>Votes</c> is normally empty. It is filled only in the journal's record of a "final" ballot (a
-    /// member's promise never to skip the round), where it has the quorum of votes that justified that ballot.
+    /// A ballot that the sender has cast. <c>Votes</c> is normally empty. Only the journal's record of a ballot of the kind "final" has
+    /// some: the quorum of votes that allowed the member to cast that ballot.
     /// </summary>
     public sealed record Cast(MemberVote Ballot, IReadOnlyList<MemberVote> Votes) : MemberMessage;
 
