@@ -118,7 +118,8 @@ internal sealed class KeyCommands
         {
             var only = session.Line.GetValue(name);
             IReadOnlyList<KeyLogChange> changes = await ReadAsync(session) is { } keys
-                ? [.. keys.History(0).Where(record => only is null || record.Name == only).Select(record => ResponseMapper.Of(record, keys))]
+                ? [.. keys.History(0).Where(record => only is null || record.Name == only)
+                    .Select(record => ResponseMapper.Of(record, keys))]
                 : await session.Client.ReadKeyLogAsync(only, session.Cancel).ToListAsync();
             session.Output.Result(changes, SynodJson.Default.IReadOnlyListKeyLogChange, console => console.WriteTable(
                 ["at", "change", "key", "by", "may"],

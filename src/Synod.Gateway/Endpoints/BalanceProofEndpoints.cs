@@ -132,6 +132,7 @@ internal static class BalanceProofEndpoints
         var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
         var page = await call.AskAboutAsync<StatementPage>(name, account, question);
-        return Answers.Json(new StatedBalancePage(account, page.Account.Asset, [.. ResponseMapper.StatedBalancesOf(page)], cursors.After(page)));
+        return Answers.Json(
+            new StatedBalancePage(account, page.Account.Asset, [.. ResponseMapper.StatedBalancesOf(page)], cursors.After(page)));
     }
 }

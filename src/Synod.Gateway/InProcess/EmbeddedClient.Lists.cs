@@ -91,7 +91,8 @@ internal sealed partial class EmbeddedClient
     {
         CheckPageSize(pageSize);
         var filter = FilterOf(query ?? new TransactionQuery());
-        ClientExceptions.ThrowIfMalformed(filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
+        ClientExceptions.ThrowIfMalformed(
+            filter.MinAmount > filter.MaxAmount ? "The minimum amount must not be above the maximum amount." : null);
         ClientExceptions.ThrowIfMalformed(filter is { Sum: not null, Asset: null } ? "A filter by sum also needs an asset." : null);
         ClientExceptions.ThrowIfMalformed(query?.Author is null || FieldRules.IsAuthor(query.Author) ? null : FieldRules.Author + ".");
         ClientExceptions.ThrowIfMalformed(filter.Ids?.Count is 0 or > TransactionFilter.MaxIds ? FieldRules.TransactionIds + "." : null);

@@ -61,7 +61,8 @@ internal sealed partial class EmbeddedClient
         AskAsync(async call => await call.AskAsync(ledger, new ListLogKeys()), cancellationToken);
 
     public Task<string> ReadCheckpointAsync(LedgerName ledger, int shard, CancellationToken cancellationToken) => AskAsync(
-        async call => await call.AskAsync(ledger, new FindCheckpoint(shard)) ?? throw ClientExceptions.Of(NotFoundProblems.Shard(ledger, shard)),
+        async call => await call.AskAsync(ledger, new FindCheckpoint(shard))
+            ?? throw ClientExceptions.Of(NotFoundProblems.Shard(ledger, shard)),
         cancellationToken);
 
     public Task<CheckpointProof> ReadCheckpointProofAsync(

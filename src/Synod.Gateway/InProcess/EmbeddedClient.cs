@@ -93,10 +93,12 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
 
     public Task<HeadList> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).Since(since)), cancellationToken);
+        AskAsync(
+            async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).Since(since)), cancellationToken);
 
     public Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).AsChanges()), cancellationToken);
+        AskAsync(
+            async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).AsChanges()), cancellationToken);
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {

@@ -32,7 +32,8 @@ internal sealed partial class ProblemMiddleware(RequestDelegate next, ILogger<Pr
             return;
         }
 
-        if (IsBare(httpContext.Response) && ProblemMapper.ProblemOfStatus(httpContext.Response.StatusCode, httpContext.Request) is { } problem)
+        if (IsBare(httpContext.Response)
+            && ProblemMapper.ProblemOfStatus(httpContext.Response.StatusCode, httpContext.Request) is { } problem)
         {
             await new ProblemAnswer(problem).ExecuteAsync(httpContext);
         }

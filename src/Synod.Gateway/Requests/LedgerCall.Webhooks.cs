@@ -20,7 +20,8 @@ internal abstract partial class LedgerCall
     }
 
     public async Task<WebhookDetails> ChangeWebhookUrlAsync(LedgerName ledger, string id, string url) =>
-        ResponseMapper.Of(await ChangeAsync("change-webhook-url", ledger, id, (all, token) => all.ChangeUrlAsync(ledger, id, url, token)), ledger);
+        ResponseMapper.Of(
+            await ChangeAsync("change-webhook-url", ledger, id, (all, token) => all.ChangeUrlAsync(ledger, id, url, token)), ledger);
 
     public async Task<WebhookDetails> ChangeWebhookSecretAsync(LedgerName ledger, string id) => WithSecret(
         await ChangeAsync("change-webhook-secret", ledger, id, (all, token) => all.ChangeSecretAsync(ledger, id, token)), ledger);
@@ -51,7 +52,9 @@ internal abstract partial class LedgerCall
         : ResponseMapper.Of(made.State!, ledger) with { Secret = made.Secret };
 
     private static FailedEvents Show(string webhook, string? only, IReadOnlyList<Runtime.FailedEvent> failed) =>
-        failed.Count == 0 && only is not null ? throw new ProblemException(NotFoundProblems.Event(webhook, only)) : [.. failed.Select(ResponseMapper.Of)];
+        failed.Count == 0 && only is not null
+            ? throw new ProblemException(NotFoundProblems.Event(webhook, only))
+            : [.. failed.Select(ResponseMapper.Of)];
 
     private Task<IReadOnlyList<WebhookState>> ReadWebhooksAsync(LedgerName ledger) =>
         ReadAsync("list-webhooks", ledger, (ledgers, token) => WebhooksOf(ledgers).ListAsync(ledger, token));

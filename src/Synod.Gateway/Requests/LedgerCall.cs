@@ -98,7 +98,9 @@ internal abstract partial class LedgerCall
     public async Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner) => ResponseMapper.Of(
         await WriteAsync(EraseKind, ledger, (ledgers, token) => ledgers.EraseMetadataAsync(ledger, owner, token))
         ?? throw new ProblemException(
-            owner.Account is { } account ? NotFoundProblems.Account(ledger, account) : NotFoundProblems.Transaction(ledger, owner.Transaction!.Value)));
+            owner.Account is { } account
+                ? NotFoundProblems.Account(ledger, account)
+                : NotFoundProblems.Transaction(ledger, owner.Transaction!.Value)));
 
     /// <summary>Asks for a page or a proof of an account, which must exist.</summary>
     public async Task<T> AskAboutAsync<T>(LedgerName ledger, AccountId id, ILedgerQuestion<T?> question)
@@ -111,7 +113,8 @@ internal abstract partial class LedgerCall
         var read = past is null
             ? new PastAccounts(await AskAsync(ledger, new ReadAccounts(ids)), [])
             : await AskAsync(ledger, new ReadPast(ids, past));
-        AccountView[] views = [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(NotFoundProblems.Account(ledger, ids[i])))];
+        AccountView[] views =
+            [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(NotFoundProblems.Account(ledger, ids[i])))];
         var known = past is null ? null : KnownText.Write(ledger, read.Known);
         return (views, new([.. views.Select(ResponseMapper.Of)]) { EffectiveBefore = past?.Before, Known = known });
     }
@@ -126,7 +129,8 @@ internal abstract partial class LedgerCall
         await AskAsync(ledger, new FindReceipt(id, of)) ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id));
 
     public async Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, AccessKeys? keys) => ResponseMapper.Of(
-        await AskInTurnAsync(ledger, new ReadMetadataVersions(id)) ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id)), keys);
+        await AskInTurnAsync(ledger, new ReadMetadataVersions(id))
+            ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id)), keys);
 
     // A repeat's place is that of the transaction, and not that of an earlier change.
     public async Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change) =>

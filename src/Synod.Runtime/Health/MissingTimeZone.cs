@@ -8,14 +8,11 @@ namespace Synod.Runtime;
 /// </summary>
 internal static partial class MissingTimeZone
 {
-    /// <summary>The remedy, for every message about a missing zone.</summary>
-    public const string Advice = "Install or update the package tzdata on that host, and restart Synod there.";
-
     /// <summary>Logs the warning, and returns it for the status.</summary>
     public static Trouble Report(LedgerName ledger, string timeZone, ILogger log)
     {
         var warning = $"The host does not know the time zone {timeZone} of the ledger '{ledger}'. It cannot read that ledger's dates, "
-            + $"or begin a new day for its debit limits. {Advice}";
+            + $"or begin a new day for its debit limits. {LedgerCalendars.MissingZoneAdvice}";
         LogMissing(log, warning, ledger, timeZone);
         return new Trouble(BackgroundWork.TimeZones, warning) { Cause = timeZone };
     }

@@ -3,6 +3,9 @@ namespace Synod.Runtime;
 /// <summary>Finds the calendars of ledgers.</summary>
 public static class LedgerCalendars
 {
+    /// <summary>The remedy, for every message about a time zone that the host lacks.</summary>
+    internal const string MissingZoneAdvice = "Install or update the package tzdata on that host, and restart Synod there.";
+
     /// <summary>
     /// Returns the calendar of the named ledger. For an unknown ledger it returns UTC and does not throw, because the caller's next request
     /// to that ledger reports the error.
@@ -14,7 +17,7 @@ public static class LedgerCalendars
         return LedgerCalendar.TryFind(zone, out var calendar)
             ? calendar
             : throw new UnavailableException(
-                UnavailableReason.Stopped, $"This host does not know the time zone {zone}. {MissingTimeZone.Advice}");
+                UnavailableReason.Stopped, $"This host does not know the time zone {zone}. {MissingZoneAdvice}");
     }
 
     /// <summary>
@@ -22,5 +25,5 @@ public static class LedgerCalendars
     /// </summary>
     internal static UnavailableException MissingForLimits() => new(
         UnavailableReason.Clock,
-        $"Debit limits need the ledger's time zone, which its host does not know. {MissingTimeZone.Advice}");
+        $"Debit limits need the ledger's time zone, which its host does not know. {MissingZoneAdvice}");
 }
