@@ -28,11 +28,11 @@ internal sealed class HandshakeLimit(int handshakes, TimeSpan longestTurn, TimeP
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         await _free.WaitAsync(cancellationToken);
-        var turn = new Turn(_free, longestTurn, time);
-        _turns.AddOrUpdate(context.InitialRequestMessage, turn);
+        var turn = BeginTurn();
         Socket? socket = null;
         try
         {
+            _turns.AddOrUpdate(context.InitialRequestMessage, turn);
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             await socket.ConnectAsync(context.DnsEndPoint, cancellationToken);
             return new StreamWithTurn(socket, turn);
@@ -41,6 +41,20 @@ internal sealed class HandshakeLimit(int handshakes, TimeSpan longestTurn, TimeP
         {
             socket?.Dispose();
             turn.End();
+            throw;
+        }
+    }
+
+    private Turn BeginTurn()
+    {
+        try
+        {
+            return new Turn(_free, longestTurn, time);
+        }
+        catch (OutOfMemoryException)
+        {
+            // No timer exists that would give the place back.
+            _free.Release();
             throw;
         }
     }

@@ -60,7 +60,7 @@ internal sealed record StandInRow(RowKeys Keys, byte[] Entity, DateTime Written)
         var row = JsonNode.Parse(Entity)!.AsObject();
         row["PartitionKey"] = Keys.Partition;
         row["RowKey"] = Keys.Row;
-        row["Timestamp"] = Timestamp;
+        row[nameof(Timestamp)] = Timestamp;
 
         // The annotation of a property's type, NAME@odata.type, stays and goes with the property.
         foreach (var name in row.Select(property => property.Key).Where(name => !IsReturned(name.Split('@')[0])).ToList())

@@ -80,6 +80,19 @@ public sealed class HandshakeLimitTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task A_full_heap_takes_no_turn_away()
+    {
+        var sockets = new SocketsHttpHandler { UseProxy = false };
+        new HandshakeLimit(Limit, Turn, new FullHeap()).ApplyTo(sockets);
+        using var http = new HttpClient(sockets) { Timeout = Timeout.InfiniteTimeSpan };
+
+        for (var i = 0; i <= Limit; i++)
+        {
+            await Assert.ThrowsAsync<HttpRequestException>(() => http.GetAsync($"https://{_account.LocalEndpoint}"));
+        }
+    }
+
     private Task<HttpResponseMessage>[] Send(string scheme, int count) =>
         [.. Enumerable.Range(0, count).Select(_ => _http.GetAsync($"{scheme}://{_account.LocalEndpoint}"))];
 
@@ -91,5 +104,11 @@ public sealed class HandshakeLimitTests : IDisposable
             _accepted.Add(await _account.AcceptTcpClientAsync());
             await _accepted[^1].GetStream().ReadExactlyAsync(new byte[1]);
         }
+    }
+
+    private sealed class FullHeap : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            throw new InsufficientMemoryException();
     }
 }
