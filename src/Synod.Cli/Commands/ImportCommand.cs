@@ -225,7 +225,7 @@ internal sealed class ImportCommand
         file.Calendar = books.Calendar;
         var source = new LedgerLines(session.Client, ledger, session.Cancel);
         var guard = new ImportGuard(map, file, source, books, scratch, session.Get(_allowSimilar));
-        var sender = new StatementSender(session.Client, ledger, session.Get(_countLimits), session.Cancel);
+        var sender = new StatementSender(session.Client, books, session.Get(_countLimits), session.Cancel);
         return new LedgerTarget(session.Client, books, isMissing: found is null, map, guard, sender, session.Cancel);
     }
 

@@ -49,7 +49,7 @@ internal sealed class ReconcileCommand
         }
 
         ImportCommand.Warn(session, result.Warning);
-        var saved = session.Get(_save) ? await SaveAsync(session, writes) : 0;
+        var saved = session.Get(_save) ? await SaveAsync(session, ledger, writes) : 0;
         await ReconcileOutput.WriteAsync(session, result, saved, input.Scratch);
         var isOpen = result.OpenLines.Any() || result.RefusedLines.Count > 0 || result.Matches.Any(ReconcileOutput.IsProposed);
         return isOpen || statement.Unexplained != "0" ? ExitCode.LinesRefused : ExitCode.Ok;
@@ -73,13 +73,13 @@ internal sealed class ReconcileCommand
     }
 
     // A refused mark does not stop the others: in a consortium, a member marks only its own transactions.
-    private async Task<int> SaveAsync(CommandSession session, IEnumerable<Ledger.Command> writes)
+    private async Task<int> SaveAsync(CommandSession session, ImportLedger books, IEnumerable<Ledger.Command> writes)
     {
         var client = session.Client;
         var ledger = session.Ledger;
         var count = 0;
         var refused = new ConcurrentQueue<string>();
-        var sender = new StatementSender(client, ledger, session.Get(_countLimits), session.Cancel);
+        var sender = new StatementSender(client, books, session.Get(_countLimits), session.Cancel);
         try
         {
             foreach (var write in writes.TakeWhile(write => write is not ChangeMetadata))

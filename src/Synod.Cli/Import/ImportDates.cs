@@ -23,6 +23,6 @@ internal static class ImportDates
         return date < details.ClosedBefore
             ? throw CliException.Usage(
                 $"--effective: {effective!.Text} is in the closed period, which ends at {calendar.Show(details.ClosedBefore)}.")
-            : new ImportLedger(details.Name, calendar, details.ClosedBefore, date);
+            : new ImportLedger(details.Name, calendar, details.ClosedBefore, date) { Layout = new(details.Shards, details.Together) };
     }
 }

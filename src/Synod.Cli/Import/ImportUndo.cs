@@ -29,7 +29,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
 
     // The file's transactions that were already found through its lines.
     private readonly LineIds _seen = new(input.Scratch);
-    private readonly StatementSender _sender = new(client, ledger.Name, countsLimits: false, cancellationToken);
+    private readonly StatementSender _sender = new(client, ledger, countsLimits: false, cancellationToken);
     private bool _isMarked;
 
     private enum Outcome

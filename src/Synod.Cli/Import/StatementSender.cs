@@ -9,7 +9,7 @@ namespace Synod.Cli;
 /// It sets <c>pastLimits</c> only once it has met a limited account, because the binary format and older services lack that field.
 /// </summary>
 /// <param name="countsLimits">True to send nothing past limits.</param>
-internal sealed class StatementSender(SynodClient client, LedgerName ledger, bool countsLimits, CancellationToken cancellationToken)
+internal sealed class StatementSender(SynodClient client, ImportLedger ledger, bool countsLimits, CancellationToken cancellationToken)
 {
     private const string Field = "pastLimits";
 
@@ -18,7 +18,6 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
 
     // An undo sends its reversals concurrently.
     private readonly ConcurrentDictionary<AccountId, bool> _unlimited = new();
-    private readonly Lazy<Task<LedgerDetails>> _details = new(() => client.ReadLedgerAsync(ledger, cancellationToken));
     private volatile bool _hasMetLimit;
     private volatile bool _wasRefusedByLimit;
     private volatile Problem? _refusalOfField;
@@ -57,7 +56,7 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
         }
         else
         {
-            results.AddRange(await client.SubmitBulkAsync(ledger, transactions, cancellationToken));
+            results.AddRange(await client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken));
         }
 
         _wasRefusedByLimit |= results.Exists(result => result.Problem?.Code == ProblemCodes.DebitLimitExceeded);
@@ -66,14 +65,15 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
 
     /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
     public Task SubmitAsync(SubmitTransaction transaction) => SendAsync(
-        DebitedBy(transaction), pastLimits => client.SubmitAsync(ledger, transaction with { PastLimits = pastLimits }, cancellationToken));
+        DebitedBy(transaction),
+        pastLimits => client.SubmitAsync(ledger.Name, transaction with { PastLimits = pastLimits }, cancellationToken));
 
     /// <param name="reversal">The reversal.</param>
     /// <param name="original">The transaction that it reverses.</param>
     /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
     public Task ReverseAsync(ReverseTransaction reversal, TransactionDetails original) => SendAsync(
         original.Transfers.Select(transfer => transfer.Credit),
-        pastLimits => client.ReverseAsync(ledger, reversal with { PastLimits = pastLimits }, cancellationToken));
+        pastLimits => client.ReverseAsync(ledger.Name, reversal with { PastLimits = pastLimits }, cancellationToken));
 
     private static IEnumerable<AccountId> DebitedBy(SubmitTransaction transaction) =>
         transaction.Transfers.Select(transfer => transfer.Debit);
@@ -113,12 +113,12 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
         try
         {
             var flagged = Array.ConvertAll(transactions, transaction => transaction with { PastLimits = true });
-            results = [.. await client.SubmitManyAsync(ledger, flagged, cancellationToken)];
+            results = [.. await client.SubmitManyAsync(ledger.Name, flagged, cancellationToken)];
         }
         catch (SynodProblemException refusal) when (RefusesField(refusal.Problem))
         {
             _refusalOfField = refusal.Problem;
-            return await client.SubmitBulkAsync(ledger, transactions, cancellationToken);
+            return await client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken);
         }
 
         // An older service refuses each item, and not the request.
@@ -126,7 +126,7 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
         if (refused.Length > 0)
         {
             _refusalOfField = results[refused[0]].Problem;
-            var again = await client.SubmitBulkAsync(ledger, [.. refused.Select(i => transactions[i])], cancellationToken);
+            var again = await client.SubmitBulkAsync(ledger.Name, [.. refused.Select(i => transactions[i])], cancellationToken);
             foreach (var (i, result) in refused.Zip(again))
             {
                 results[i] = result;
@@ -156,12 +156,10 @@ internal sealed class StatementSender(SynodClient client, LedgerName ledger, boo
         try
         {
             // Each request stays within one shard. A read across shards waits until no account changes, which may be never.
-            var details = await _details.Value;
-            var layout = new ShardLayout(details.Shards, details.Together);
-            var byShard = accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().GroupBy(id => layout.ShardOf(id));
+            var byShard = accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().GroupBy(id => ledger.Layout.ShardOf(id));
             foreach (var some in byShard.SelectMany(ids => ids.Chunk(SynodClient.MaxAccounts)))
             {
-                var read = await client.ReadAccountsAsync(ledger, some, cancellationToken);
+                var read = await client.ReadAccountsAsync(ledger.Name, some, cancellationToken);
                 if (read.Any(account => account.DebitLimits is [_, ..]))
                 {
                     return true;

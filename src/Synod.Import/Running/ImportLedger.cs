@@ -10,6 +10,9 @@ internal sealed record ImportLedger(LedgerName Name, LedgerCalendar Calendar, Ti
     /// <summary>The problem of a date in the closed period.</summary>
     public const string PeriodClosed = "period-closed";
 
+    /// <summary>Its shards. A ledger that an import creates has one.</summary>
+    public ShardLayout Layout { get; init; } = new(1);
+
     /// <summary>A refusal's detail, followed by the option that avoids the refusal, if there is one.</summary>
     public static string Advise(string problem, string detail) =>
         problem == PeriodClosed ? detail + " --effective DATE gives it a date in the open period." : detail;
