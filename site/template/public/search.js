@@ -3,6 +3,17 @@
 // The manual explains a term. The .NET reference repeats it in many names, and the internals and the changelog are for fewer readers.
 const MINOR_PAGES = /^(dotnet\/|docs\/internals\/|CHANGELOG)/;
 
+// The API reference has the rules of each feature. The guides and the clients' pages repeat its headings, and link to it.
+const MAIN_PAGES = /^docs\/reference\/api\//;
+
+function weightOf(page) {
+  if (MINOR_PAGES.test(page.href)) {
+    return 0.5;
+  }
+
+  return MAIN_PAGES.test(page.href) ? 1.2 : 1;
+}
+
 /** Finds the text as it is written, in any letter case, at the start of a word. So "limit" finds "limits", but not "delimit". */
 function patternFor(text) {
   const escaped = text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
@@ -37,7 +48,7 @@ function bestSectionOf(page, phrase, words) {
   const inPage = page.sections.reduce((sum, section) => sum + count(phrase, section.text), 0);
   const inTitle = words.filter(word => count(word, first.heading) > 0).length / words.length;
   const score = matches[0].score + inPage / (inPage + 5) + inTitle / 4;
-  return { section: matches[0].section, score: MINOR_PAGES.test(page.href) ? score / 2 : score };
+  return { section: matches[0].section, score: score * weightOf(page) };
 }
 
 function hitFor(page, section, phrase) {
