@@ -8,6 +8,12 @@ const SCALARS = {
 // A request also takes these models as a response has them.
 const IN_REQUESTS = { TransferRequest: 'Transfer | TransferRequest', DebitLimit: 'DebitLimit | DebitLimitUsage' };
 
+// Released programs compare a limit with one that they have made without these fields. `left` follows from the others.
+const DECLARATIONS = {
+  'DebitLimitUsage.extra': 'Amount = 0',
+  'DebitLimitUsage.left': 'Amount | None = field(default=None, compare=False)',
+};
+
 // These problems are raised as Unavailable or OutcomeUnknown.
 const NO_REFUSALS = [
   'request-timeout', 'overloaded', 'internal-error', 'no-quorum', 'fenced', 'standby', 'starting', 'draining', 'stopped', 'clock',
@@ -19,7 +25,7 @@ export function models(api) {
   return `"""The requests and answers of the API."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal, TypedDict
 
@@ -64,7 +70,8 @@ function classOf({ name, doc, role, fields, isWritten }) {
   const lines = [...fields, ...isWritten ? [isNew] : []].map(field => {
     const type = typeOf({ ...field.type, isNullable: field.type.isNullable || !field.isRequired }, role);
     const value = field === isNew ? ' = False' : field.isRequired || role === 'query' ? '' : ' = None';
-    return `    ${snake(field.name)}: ${type}${value}\n${docstring(field.doc)}`;
+    const declaration = DECLARATIONS[`${name}.${field.name}`] ?? type + value;
+    return `    ${snake(field.name)}: ${declaration}\n${docstring(field.doc)}`;
   });
   const head = role === 'query' ? `class ${name}(TypedDict, total=False)` : `@dataclass(kw_only=True, slots=True)\nclass ${name}`;
   return `${head}:\n${doc ? `${docstring(doc)}\n` : ''}${lines.join('')}`;

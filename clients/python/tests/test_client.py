@@ -3,6 +3,7 @@
 import asyncio
 import json
 import pickle
+from dataclasses import replace
 from datetime import UTC, date, datetime
 from decimal import Decimal
 from pathlib import Path
@@ -39,6 +40,12 @@ def test_a_limit_is_sent_back_as_it_was_read(books: synod.Ledger) -> None:
     read = synod.DebitLimitUsage(per="week", amount=500, used=7, resets_at=datetime(2026, 3, 1, tzinfo=UTC), start_day=7)
     with pytest.raises(synod.Refused, match="'per': 'week', 'amount': '500', .*'startDay': 7"):
         books.accounts.change("ada", debit_limits=[read])
+
+
+def test_a_limit_as_read_equals_one_that_is_made_without_extra_and_left() -> None:
+    made = synod.DebitLimitUsage(per="day", amount=300, used=220, resets_at=datetime(2026, 3, 1, tzinfo=UTC))
+    assert replace(made, extra=0, left=80) == made
+    assert replace(made, extra=5, left=85) != made
 
 
 @pytest.mark.parametrize("amount", [25.0, Decimal(25), True, "25"])

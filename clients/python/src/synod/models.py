@@ -3,7 +3,7 @@
 """The requests and answers of the API."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal, TypedDict
 
@@ -170,9 +170,9 @@ class DebitLimitUsage:
     """The first day of each period, as a day of the week or of the month; omitted for 1."""
     warn_at_percent: int | None = None
     """The used share at which the ledger warns once in each period; omitted for no warning."""
-    extra: Amount | None = None
+    extra: Amount = 0
     """An amount that adds to the limit until the present period ends."""
-    left: Amount | None = None
+    left: Amount | None = field(default=None, compare=False)
     """The most that may still be debited in the present period."""
 
 
