@@ -7,8 +7,8 @@ namespace Synod.Ledger;
 /// <param name="Amount">The limit in minor units. 0 refuses every debit.</param>
 public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
 {
-    /// <summary>The message for a list that has an unknown period, or two limits of the same one.</summary>
-    public const string Rule = "Give at most one debit limit per day, one per week, and one per month.";
+    /// <summary>The message for a list that has an unknown period, two daily limits, or two monthly ones.</summary>
+    public const string Rule = "Give at most one debit limit per day, and one per month.";
 
     /// <summary>
     /// The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; null for 1. A shorter month uses its last day.
@@ -32,6 +32,11 @@ public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
     /// <summary>An error message if one of an account's limits is malformed, or two have the same period; otherwise null.</summary>
     public static string? ProblemOf(IReadOnlyList<DebitLimit> limits)
     {
+        if (limits.Count(limit => limit.Per == LimitPeriod.Week) > 1)
+        {
+            return "Give at most one debit limit per week.";
+        }
+
         if (limits.DistinctBy(limit => limit.Per).Count() != limits.Count)
         {
             return Rule;

@@ -176,6 +176,8 @@ public sealed class LimitRuleTests : IDisposable
         Assert.Equal(RefusalCode.AccountChanged, _shard.Refusal(Limit(100) with { Revision = 0 }));
         DebitLimit[][] malformed = [[new(LimitPeriod.Day, new(1)), new(LimitPeriod.Day, new(1))], [new((LimitPeriod)3, new(1))]];
         Assert.All(malformed, limits => Assert.Equal(DebitLimit.Rule, CommandSyntax.Problem(Limit(1) with { DebitLimits = limits })));
+        Assert.Equal(
+            "Give at most one debit limit per week.", DebitLimit.ProblemOf([new(LimitPeriod.Week, new(1)), new(LimitPeriod.Week, new(2))]));
     }
 
     [Fact]
