@@ -19,7 +19,7 @@ namespace Synod.Runtime;
 public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, bool isLocked = false)
 {
     /// <summary>
-    /// What a caller is told while the key log (the chain that stores the API keys) cannot be read. It names no file, since the caller may
+    /// The error for callers while the key log (the chain that stores the API keys) cannot be read. It names no file, since the caller may
     /// be anyone.
     /// </summary>
     public const string ClosedMessage = "This process cannot read the key log now; its own log says why. If the key log is lost for good, "

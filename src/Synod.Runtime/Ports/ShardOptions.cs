@@ -134,7 +134,7 @@ public sealed record ShardOptions
     /// </summary>
     public bool Strict { get; init; }
 
-    /// <summary>What a shard's leader does when another proposer has taken over the shard.</summary>
+    /// <summary>The reaction of a shard's leader when another proposer has taken over the shard.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
 
     /// <summary>Checks the options that every host lets its user set.</summary>

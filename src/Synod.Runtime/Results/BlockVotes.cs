@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>What each acceptor has stored for one slot, which is one height of a shard's chain.</summary>
+/// <summary>Each acceptor's stored record for one slot, which is one height of a shard's chain.</summary>
 /// <param name="Majority">How many acceptors must vote for a block to choose it.</param>
 /// <param name="IsChosen">
 /// True if the votes prove that a block is chosen. If false, this record describes the block that has the highest ballot.
