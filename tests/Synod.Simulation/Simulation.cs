@@ -154,6 +154,7 @@ public sealed partial class Simulation : IDisposable
             }
 
             SumWhilePaying();
+            RepeatRefunds();
             UseRules();
         }
     }
@@ -364,6 +365,40 @@ public sealed partial class Simulation : IDisposable
         }
 
         Client NewClientOfGroup() => new(_world, _deployment, ++_clients, [group], calls, _receipts);
+    }
+
+    // A phase of its own, with a history of its own. Under all faults, few repeats prepare a leg again after the first call has committed
+    // it, and few lost copies arrive before their sender gives up. Every third seed has the phase of the rules instead.
+    private void RepeatRefunds()
+    {
+        if (_topology is not { AreSilos: true, Shards: > 1, ChangesSets: false } || _options.Seed % 3 == 0 || _world.Failure is not null)
+        {
+            return;
+        }
+
+        var group = new AccountGroup(_groups.Count + 2, _topology.Layout, _world.Random.Fork(), hasExpiries: false);
+        var calls = new List<RecordedCall>();
+        RunClient(client => client.RunOpenings(group), "Accounts are not opened although all is well.");
+
+        var strays = FaultMix.None with { StrayCopies = FaultMix.MostStrayCopies };
+        _deployment.Afflict(_options.Without.Aggregate(strays, (mix, name) => FaultMix.Without[name](mix)));
+        RunClient(client => client.RunRepeatedRefunds(group, _deployment.ServerNames[0]), "Repeated refunds do not end.");
+        _deployment.Afflict(FaultMix.None);
+
+        RunClient(client => client.RunLastReads(group), "Reads are not answered although all is well.");
+        Require(() => _deployment.Ledger.FindLeftover() is null, "The leg of a repeated refund is held for ever although all is well.");
+        if (_world.Failure is null)
+        {
+            _verdicts.Add(new HistoryChecker(calls, _deployment).CheckLinearizability(_options.HistorySteps));
+        }
+
+        void RunClient(Action<Client> run, string otherwise)
+        {
+            var client = new Client(_world, _deployment, ++_clients, [group], calls, _receipts);
+            run(client);
+            _world.RunUntil(() => client.IsDone, _world.Now + SafetyLimit);
+            Require(() => client.IsDone, otherwise);
+        }
     }
 
     // The last phase, since its chart and its closings concern all accounts. It loses no store, as a minority may be lost already.

@@ -1,5 +1,6 @@
 using System.Numerics;
 using Synod.Ledger;
+using Synod.Runtime;
 
 namespace Synod.Simulation;
 
@@ -52,8 +53,8 @@ internal sealed partial class Client
     });
 
     /// <summary>
-    /// Reads each holder, and spends all its grants and all that its overdraft allows. Then one holder goes into debt, and spends a new
-    /// grant in full. It pays a fee out of a sale, and the grant is charged back twice. No rule may refuse any of that.
+    /// Reads each holder, and spends all its grants and all that its overdraft allows. Then one holder repays a charge, goes into debt,
+    /// and spends a new grant in full. It pays a fee out of a sale, and the grant is charged back twice. No rule may refuse any of that.
     /// </summary>
     public void RunLastSpending(Wallets wallets) => _process.Run(async () =>
     {
@@ -70,6 +71,7 @@ internal sealed partial class Client
         }
 
         var debtor = wallets.Holders[0];
+        await RepayChargeAsync(debtor, wallets);
         await DoAsync(Payment(debtor, wallets.Shop, 30) with { PastOverdraft = true });
         var grant = Payment(wallets.Givers[0], debtor, 50) with { Expiries = [new(0, wallets.AfterTheRun)] };
         await DoAsync(grant);
@@ -83,4 +85,25 @@ internal sealed partial class Client
         await DoAsync(new ReverseTransaction(NewId(), won) { PastOverdraft = true });
         IsDone = true;
     });
+
+    // Two amounts return to a charged grant: the first repays the charge, and the second can be spent. They share a batch with that
+    // spending, so that one block records the draw. Otherwise the audit would find a wrong charge before the book of grants could.
+    private async Task RepayChargeAsync(AccountId holder, Wallets wallets)
+    {
+        var giver = wallets.Givers[0];
+        var grant = Payment(giver, holder, 20) with { Expiries = [new(0, wallets.AfterTheRun)] };
+        var purchase = Payment(holder, giver, 20);
+        var chargeback = new ReverseTransaction(NewId(), grant.Id) { PastOverdraft = true };
+        await DoAsync(grant);
+        await DoAsync(purchase);
+        await DoAsync(chargeback);
+
+        var results = await ResultsOfAsync(
+        [
+            new ReverseTransaction(NewId(), purchase.Id) { PastOverdraft = true },
+            new ReverseTransaction(NewId(), chargeback.Id) { PastOverdraft = true },
+            Payment(holder, giver, 20) with { PastOverdraft = true },
+        ]);
+        Expect(results.All(result => result is CommandResult.Done), "A return to a charged grant, or its spending, is refused.");
+    }
 }
