@@ -22,6 +22,7 @@ public sealed class ReleasedStoreTests : IDisposable
     [InlineData(8, 970)]
     [InlineData(9, 820)]
     [InlineData(10, 910)]
+    [InlineData(11, 540)]
     public async Task A_released_store_keeps_its_balances_and_receipts_and_takes_a_payment(int format, int ada)
     {
         Unpack($"format-{format}.tar.gz");
