@@ -62,6 +62,25 @@ public class ExpiryTests
         Assert.Equal("out", Assert.IsType<PendingExpired>(_shard.Draft.Effects[0].Entry).Id.Value);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_scheduled_payment_in_a_backlog_can_be_spent_and_refunded_only_after_its_turn(bool isInColumns)
+    {
+        var salary = Make.Post("salary", Make.Move("world", "a", 10)) with { Pending = new PendingTerms { PostAt = Make.At(10) } };
+        var rent = Make.Post("rent", Make.Move("a", "b", 10));
+        var refund = Make.Reverse("refund", "salary") with { PastOverdraft = true };
+        _shard.Have(salary).Next(20, expire: false);
+
+        Assert.Equal(RefusalCode.InsufficientFunds, Assert.IsType<Outcome.Refused>(Do(rent, isInColumns)).Why.Code);
+        Assert.Equal(RefusalCode.NotPosted, _shard.Refusal(refund));
+        Assert.True(_shard.Draft.IsEmpty);
+
+        _shard.Next(21);
+        Assert.IsType<Outcome.Applied>(Do(rent, isInColumns));
+        _shard.Have(refund).Commit();
+    }
+
     [Fact]
     public void A_command_that_needs_more_than_a_portion_waits_for_the_next_blocks_and_nobody_else_does()
     {

@@ -112,6 +112,21 @@ public sealed class GrantRuleTests : IDisposable
         Assert.Equal((Make.At(102), Make.At(104)), (_shard.State.NextExpiry, _shard.State.NextExpiryAfter(Make.At(103))));
     }
 
+    [Theory]
+    [InlineData(false, "Lapsed A 30 at 110")]
+    [InlineData(true, "")]
+    public void A_release_to_an_expired_grant_lapses_before_a_top_up_or_after_it_with_the_same_result(bool isInColumns, string before)
+    {
+        _shard.Have(Give("A", 30, until: 100), Hold("job", 30)).Next(110).Have(Make.VoidIt("job"));
+        var topUp = TopUp("top-up", 5);
+
+        Assert.IsType<Outcome.Applied>(isInColumns ? _shard.Do(Columns(topUp), 0) : _shard.Do(topUp));
+
+        Assert.Equal(before, _shard.Lapses());
+        Assert.Equal("Lapsed A 30 at 110", before + _shard.Next(111).Lapses());
+        Assert.Equal("= 5", _shard.Wallet());
+    }
+
     [Fact]
     public void A_lapse_ignores_freezes_and_the_chart_and_is_dated_in_the_open_books()
     {
