@@ -66,8 +66,10 @@ public sealed class LimitWarningRaceTests : IDisposable
         var after = await client.ChangeAccountAsync(Cards, reset);
         Assert.Equal((raced.Revision + 1, new Amount(Threshold)), (after.Revision, after.DebitLimits![0].Used));
 
-        // Those two payments cause the next warning, which ends the deliveries of the race.
-        Assert.Equal(2, (await ReadIdsUntilAsync(receiver, payments.MaxBy(time => time.Microseconds))).Count);
+        // Those two payments cause the next warning, so exactly one comes before it.
+        var warnings = await ReadWarningsUntilAsync(client, payments.MaxBy(time => time.Microseconds));
+        Assert.Equal(2, warnings.Count);
+        Assert.Equal(warnings, await ReceiveIdsAsync(receiver, warnings.Count));
         await CliRun.AssertAuditAsync(machines.Members.First(machine => machine.IsRunning).Url);
     }
 
@@ -114,19 +116,32 @@ public sealed class LimitWarningRaceTests : IDisposable
         return machines.Members.Single(one => shard!.Leader == $"{one.Address}:{one.SiloPort}");
     }
 
-    /// <summary>The ids of the delivered events, up to the first that is not older than a time.</summary>
-    private static async Task<HashSet<string>> ReadIdsUntilAsync(WebhookReceiver receiver, Timestamp time)
+    /// <summary>The ids of the ledger's warnings, up to the first that is not older than a time.</summary>
+    private static async Task<HashSet<string>> ReadWarningsUntilAsync(SynodClient client, Timestamp time)
     {
         var ids = new HashSet<string>();
-        while (true)
+        await foreach (var warning in client.WatchAsync(Cards, after: null, new EventQuery { Types = [EventType.LimitWarning] }))
         {
-            var happened = (await receiver.NextAsync()).Json;
-            ids.Add(happened.GetProperty("id").GetString()!);
-            if (Timestamp.From(happened.GetProperty("time").GetDateTimeOffset()) >= time)
+            ids.Add(warning.Id);
+            if (warning.Time >= time)
             {
-                return ids;
+                break;
             }
         }
+
+        return ids;
+    }
+
+    /// <summary>The first different ids that the webhook gets. Deliveries may repeat, and come in any order.</summary>
+    private static async Task<HashSet<string>> ReceiveIdsAsync(WebhookReceiver receiver, int count)
+    {
+        var ids = new HashSet<string>();
+        while (ids.Count < count)
+        {
+            ids.Add((await receiver.NextAsync()).Json.GetProperty("id").GetString()!);
+        }
+
+        return ids;
     }
 
     private SynodClient ClientOf(IEnumerable<ClusterMachine> machines) => new(_http, new SynodClientOptions
