@@ -37,7 +37,8 @@ public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, ICompa
             return false;
         }
 
-        if (!UInt128.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
+        // .NET's parsers ignore NUL characters after a number.
+        if (text[^1] == '\0' || !UInt128.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value))
         {
             return false;
         }
@@ -50,7 +51,7 @@ public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, ICompa
     public static bool TryParse(ReadOnlySpan<byte> ascii, out Amount amount)
     {
         amount = default;
-        if (ascii.Length is 0 or > MaxDigits || (ascii[0] == (byte)'0' && ascii.Length > 1))
+        if (ascii.Length is 0 or > MaxDigits || (ascii[0] == (byte)'0' && ascii.Length > 1) || ascii[^1] == 0)
         {
             return false;
         }

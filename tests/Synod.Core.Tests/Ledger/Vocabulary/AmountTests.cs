@@ -21,6 +21,7 @@ public class AmountTests
     [InlineData("00")]
     [InlineData("01")]
     [InlineData("+1")]
+    [InlineData("1\0")]
     [InlineData("-1")]
     [InlineData("-0")]
     [InlineData("1.0")]
