@@ -19,7 +19,7 @@ internal static class GrantInput
 
     private static Timestamp? ReadExpiry(ref Utf8JsonReader json, ref JsonFields fields, int field, BodyContext body)
     {
-        if (json.TokenType == JsonTokenType.String && json.ValueTextEquals("now"u8))
+        if (StrictJson.TextOrNull(ref json) == "now")
         {
             return null;
         }

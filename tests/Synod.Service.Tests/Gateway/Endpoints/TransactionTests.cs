@@ -117,6 +117,15 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         }
     }
 
+    [Fact]
+    public async Task Half_of_a_surrogate_pair_in_the_expiry_of_a_grant_is_malformed()
+    {
+        var response = await quiet.Host.PatchAsync("/v1/ledgers/bank/grants/t-1", """{"expiresAt": "\ud800"}""");
+
+        var problem = await response.ProblemAsync(400, "malformed-request");
+        Assert.Equal("$.expiresAt", Assert.Single(problem.GetProperty("errors").EnumerateArray()).GetProperty("path").GetString());
+    }
+
     [Theory]
     [InlineData("2500", "not a number")]
     [InlineData("2.5", "not a number")]
@@ -129,6 +138,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
     [InlineData("\"01\"", "a string of minor units")]
     [InlineData("\" 1\"", "a string of minor units")]
     [InlineData("\"1e3\"", "a string of minor units")]
+    [InlineData("\"1\\u0000\"", "a string of minor units")]
     [InlineData("\"\\uff11\"", "a string of minor units")]
     [InlineData("\"340282366920938463463374607431768211456\"", "below 2^128")]
     [InlineData("\"0\"", "at least 1")]
