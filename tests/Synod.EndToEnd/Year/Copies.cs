@@ -64,6 +64,11 @@ internal sealed class Copies(Deployment deployment)
         {
             return [];
         }
+        catch (IOException) when (path.EndsWith(".new", StringComparison.Ordinal))
+        {
+            // Its writer locks it until it is renamed. One that a crash has left behind is not locked, and is read.
+            return [];
+        }
     }
 
     // If a merge has replaced a listed blob, its records are in one that is not listed.
