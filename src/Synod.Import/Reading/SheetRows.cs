@@ -9,6 +9,9 @@ namespace Synod.Import;
 /// <summary>The rows of an Excel workbook, as text that does not depend on how its cells are shown.</summary>
 internal static class SheetRows
 {
+    // Excel's last column is XFD.
+    private const int MaxColumns = 16_384;
+
     // Excel keeps 15 digits, and shows no more: 0.1 + 0.2 is 0.3.
     private const string NumberFormat = "G15";
 
@@ -61,6 +64,12 @@ internal static class SheetRows
 
     private static IEnumerable<TableRow> RowsOf(IExcelDataReader reader, CancellationToken cancellationToken)
     {
+        // A single cell's reference sets the width of all rows, and the library allocates that width at its first read.
+        if (reader.FieldCount > MaxColumns)
+        {
+            throw new FormatException($"the workbook cannot be read: a sheet has more than {MaxColumns.Grouped()} columns");
+        }
+
         for (var number = 1; Guard(reader.Read); number++)
         {
             // Empty rows and cells take no bytes in the file, and there may be billions of them.

@@ -127,6 +127,39 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("XFE1")]
+    [InlineData("ZZZZZZ1")]
+    public async Task A_workbook_with_a_cell_past_the_last_column_of_Excel_is_refused(string cell)
+    {
+        const string Main = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
+        Dictionary<string, string> parts = new()
+        {
+            ["xl/workbook.xml"] = $"""
+                <workbook xmlns="{Main}" xmlns:r="http://schemas.openxmlformats.org/officeDocument/2006/relationships">
+                <sheets><sheet name="Bank" sheetId="1" r:id="a"/></sheets></workbook>
+                """,
+            ["xl/_rels/workbook.xml.rels"] = """
+                <Relationships xmlns="http://schemas.openxmlformats.org/package/2006/relationships">
+                <Relationship Id="a" Type="sheet" Target="bank.xml"/></Relationships>
+                """,
+            ["xl/bank.xml"] = $"""<worksheet xmlns="{Main}"><sheetData><row><c r="{cell}"><v>1</v></c></row></sheetData></worksheet>""",
+        };
+        using var workbook = new MemoryStream();
+        using (var archive = new ZipArchive(workbook, ZipArchiveMode.Create))
+        {
+            foreach (var (name, text) in parts)
+            {
+                using var part = archive.CreateEntry(name).Open();
+                part.Write(Encoding.UTF8.GetBytes(text));
+            }
+        }
+
+        var error = (await SendAsync(HttpStatusCode.BadRequest, Route, Form(workbook.ToArray())))["errors"]![0]!;
+
+        Assert.Contains("more than 16,384 columns", (string?)error["message"], StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("net-change")]
     [InlineData("closing-balance")]
     public async Task A_control_total_confirms_the_preview_or_refuses_it(string part)
