@@ -114,7 +114,7 @@ public static partial class SnapshotCodec
         writer.Flush();
     }
 
-    /// <summary>Reads a snapshot. Encoding the result gives the same bytes.</summary>
+    /// <summary>Reads a snapshot. Encoding the result gives the same bytes, unless a lower version can hold the state.</summary>
     /// <exception cref="FormatException">The bytes are not a snapshot, or contradict each other: the message says why.</exception>
     public static ShardState Decode(ReadOnlyMemory<byte> snapshot) => Decode(new MemoryStream(snapshot.ToArray(), writable: false));
 

@@ -57,6 +57,21 @@ public class SnapshotTests
     }
 
     [Fact]
+    public void A_snapshot_of_a_higher_version_than_it_needs_has_the_same_state()
+    {
+        var shard = new TestShard().Have(Make.Open("a"));
+        shard.Commit();
+        var lowest = SnapshotCodec.Encode(shard.State);
+        Assert.Equal(1, lowest[0]);
+
+        // Version 3 adds the numbers of holds, changed accounts and settings, and the three fields of a closing.
+        byte[] higher = [3, .. lowest[1..^SHA256.HashSizeInBytes], .. new byte[(5 * sizeof(ulong)) + sizeof(uint)]];
+        byte[] snapshot = [.. higher, .. SHA256.HashData(higher)];
+
+        Assert.Equal(lowest, SnapshotCodec.Encode(SnapshotCodec.Decode(snapshot)));
+    }
+
+    [Fact]
     public void A_copy_stays_as_it_was_while_the_state_goes_on()
     {
         var shard = new TestShard().Have(Make.Open("a", "unlimited"), Make.Open("b"), Make.Open("c", "unlimited"));
