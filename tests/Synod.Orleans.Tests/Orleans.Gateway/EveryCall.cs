@@ -39,6 +39,10 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         await owner.OpenAccountsAsync(ledger, [new(World, Euro) { Overdraft = Overdraft.Unlimited }, new(calls.Ada, Euro)]);
         await owner.SubmitManyAsync(ledger, [calls.Pay("paid"), Hold("PostAsync"), Hold("VoidAsync"), Hold("CaptureAsync")]);
         await owner.SubmitAsync(ledger, calls.Pay("granted") with { Expiries = [new(0, Expiry)] });
+
+        // The embedded client takes no batch as JSON. So that batch repeats a void, and gets the same result whichever client is first.
+        await owner.SubmitAsync(ledger, Hold("voided"));
+        await owner.VoidAsync(ledger, calls.Id("voided"));
         return calls;
 
         SubmitTransaction Hold(string id) => calls.Pay(id) with { Pending = new(null) };
@@ -134,6 +138,6 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         new MetadataOwner(Ada), new NewWebhook("new", Url), StatementOrder.OldestFirst, new List<string> { "read" },
         new[] { new ChartRule("*"), new ChartRule("wallets:*") }, new NewKey("new", ["read"]),
         new ChangeGrant(Id("granted"), new Timestamp(Expiry.Microseconds + 1)),
-        JsonNode.Parse("""{"items":[{"void":{"transaction":"VoidAsync"}}]}""")!,
+        JsonNode.Parse("""{"items":[{"void":{"transaction":"voided"}}]}""")!,
     ];
 }
