@@ -1,4 +1,3 @@
-using Synod.Histories;
 using Synod.Ledger;
 
 namespace Synod.Simulation;
