@@ -142,7 +142,8 @@ longPromise('a restored server, a rewritten chain and a second history are named
   has(await read(page, '/status'), 'restored/0 ready server 1 of 1');
   assert.doesNotMatch(await page.getByRole('row', { name: 'restored/0' }).innerText(), /none/);
 
-  await synod('restore', scratch('backup'), '--data', scratch('older'), '--replace', '--key', scratch('open', 'signing.key'));
+  await synod('restore', scratch('backup'), '--data', scratch('older'), '--replace', '--nothing-lost',
+    '--key', scratch('open', 'signing.key'));
   const older = await serve('older', '--no-console');
   assert.equal((await fetch(`${older.url}/console/app.js`)).status, 404);
   front.target = path => (path.startsWith('/v1/') ? older : open).url;

@@ -64,7 +64,7 @@ internal static class PromoteCommand
             throw CliException.Usage($"'{path}' is a server's directory, which keeps its signing key. Omit --key and --lost.");
         }
 
-        var begun = setback.Decide(session, isRequired: true);
+        var begun = setback.Decide(session);
         var format = SqliteStoreDirectory.ReadFormat(path);
         SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
         FormatOptions.NoteRaise(session, format);

@@ -65,6 +65,11 @@ internal sealed class RestoreScope
                 + "If nothing is lost, first repeat the backup from the primary, or after 'synod store confirm'.");
         }
 
+        if (isReplacement)
+        {
+            setback.RequireAnswer(session);
+        }
+
         var audit = await BackupAudit.RunAsync(session.Output, source, session.Get(_cut), [], scratch);
         audit.RequireValid();
         if (setback.Given(session) == "--nothing-lost" && source.Folder.Shards.Any(source.Folder.IsEnded))

@@ -9,7 +9,8 @@ namespace Synod.Cli;
 /// </summary>
 internal sealed class SetbackOptions
 {
-    private const string SayWhich = "Give either --after-loss or --nothing-lost.";
+    private const string SayWhich = "Give either --after-loss or --nothing-lost. "
+        + "Use --after-loss unless the original service was stopped before this copy got its last block.";
 
     private readonly Option<bool> _afterLoss = new("--after-loss")
     {
@@ -53,22 +54,18 @@ internal sealed class SetbackOptions
         ? throw CliException.Usage(SayWhich)
         : Array.Find(All, session.Get)?.Name;
 
-    /// <summary>The timeline that begins; null if nothing was lost. A person who has said neither is asked.</summary>
-    /// <param name="session">The command.</param>
-    /// <param name="isRequired">False if a script may say neither, as those for older versions do. It gets a warning.</param>
-    public Timeline? Decide(CommandSession session, bool isRequired = false)
+    /// <summary>Ends a script that has said neither, before the command's long steps.</summary>
+    public void RequireAnswer(CommandSession session)
     {
-        var isLoss = session.Get(_afterLoss) || session.Get(_nothingLost) ? session.Get(_afterLoss) : Ask(session.Host);
-        if (isLoss is null)
+        if (session.Host.In is null && Declared(session) is null)
         {
-            session.Output.Note(isRequired
-                ? throw CliException.Usage(SayWhich)
-                : $"Warning: {SayWhich} Continuing as with --nothing-lost. "
-                    + "If blocks were lost, this origin will have two conflicting histories.");
+            throw CliException.Usage(SayWhich);
         }
-
-        return isLoss == true ? NewTimeline() : null;
     }
+
+    /// <summary>The timeline that begins; null if nothing was lost. A person who has said neither is asked.</summary>
+    /// <exception cref="CliException">A script has said neither.</exception>
+    public Timeline? Decide(CommandSession session) => Declared(session) ?? Ask(session.Host) ? NewTimeline() : null;
 
     /// <summary>Ends the command if there are dangers. One refusal names them all, since <c>--force</c> accepts them all.</summary>
     public void RefuseUnlessForced(CommandSession session, IReadOnlyList<(string Text, string Advice)> dangers)
@@ -83,12 +80,14 @@ internal sealed class SetbackOptions
         }
     }
 
-    // Null in a script.
-    private static bool? Ask(CliHost host)
+    // True for a loss, and null if neither option is given.
+    private bool? Declared(CommandSession session) => session.Get(_afterLoss) || session.Get(_nothingLost) ? session.Get(_afterLoss) : null;
+
+    private static bool Ask(CliHost host)
     {
         if (host.In is null)
         {
-            return null;
+            throw CliException.Usage(SayWhich);
         }
 
         host.Error.Write("Could the original service have had later blocks? Yes means --after-loss, no means --nothing-lost. [Y/n] ");

@@ -137,10 +137,10 @@ public sealed class BackupTests : IDisposable
         Assert.StartsWith(
             "-----BEGIN ENCRYPTED PRIVATE KEY", await File.ReadAllTextAsync(Path.Combine(Folder, "signing.key")), StringComparison.Ordinal);
         var back = _directory["back"];
-        var refused = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--with-key", wrong]);
+        var refused = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--nothing-lost", "--with-key", wrong]);
         Assert.Equal(ExitCode.Usage, refused.Code);
         Assert.Contains("the passphrase is wrong", refused.Error, StringComparison.Ordinal);
-        var restored = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--with-key", passphrase]);
+        var restored = await CliRun.Of(["restore", Folder, "--data", back, "--replace", "--nothing-lost", "--with-key", passphrase]);
         Assert.True(restored.Code == ExitCode.Ok, restored.Error);
         Assert.Equal(await File.ReadAllTextAsync(Key), await File.ReadAllTextAsync(Path.Combine(back, "signing.key")));
     }
@@ -154,7 +154,7 @@ public sealed class BackupTests : IDisposable
         await using var other = await RunningServer.StartAsync(_directory["other"]);
 
         var run = await CliRun.Of(
-            ["restore", Folder, "--data", _directory["new"], "--replace", "--key", Path.Combine(other.Data, "signing.key")]);
+            ["restore", Folder, "--data", _directory["new"], "--replace", "--after-loss", "--key", Path.Combine(other.Data, "signing.key")]);
 
         Assert.Equal(ExitCode.Usage, run.Code);
         Assert.Contains("which signs the ledgers of the backup", run.Error, StringComparison.Ordinal);
@@ -242,7 +242,7 @@ public sealed class BackupTests : IDisposable
     [InlineData("needs the original's signing key", "restore", "folder", "--data", "new", "--replace")]
     [InlineData("--store needs --key", "restore", "folder", "--store", "UseDevelopmentStorage=true")]
     [InlineData("--key needs --with-key", "backup", "-o", "folder", "--data", "a", "--key", "key")]
-    [InlineData("has no backup", "restore", "nowhere", "--data", "new", "--key", "key", "--replace")]
+    [InlineData("has no backup", "restore", "nowhere", "--data", "new", "--key", "key", "--replace", "--after-loss")]
     public async Task Bad_arguments_are_usage_errors_with_a_reason(string words, params string[] args)
     {
         var run = await CliRun.Of(args);
@@ -266,7 +266,8 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(copied ?? run.Json.GetProperty("copied").GetInt32(), run.Json.GetProperty("copied").GetInt32());
     }
 
-    private Task<CliRun> RestoreAsync(params string[] store) => CliRun.Of(["restore", Folder, .. store, "--key", Key, "--replace"]);
+    private Task<CliRun> RestoreAsync(params string[] store) =>
+        CliRun.Of(["restore", Folder, .. store, "--key", Key, "--replace", "--nothing-lost"]);
 
     private static async Task<string?> LastBackupAsync(RunningServer server) =>
         (await server.RunAsync("status --json")).Json.GetProperty("lastBackup").GetString();

@@ -44,7 +44,8 @@ public sealed class ObjectStoreTests : IDisposable
         Assert.False(place.Holds(Name));
 
         await OkAsync(place.RunAsync($"backup verify {place.Arguments}"));
-        await OkAsync(place.RunAsync($"restore {place.Arguments} --data {_files["new"]} --replace --with-key {_files["pass"]}"));
+        await OkAsync(
+            place.RunAsync($"restore {place.Arguments} --data {_files["new"]} --replace --nothing-lost --with-key {_files["pass"]}"));
         await OkAsync(place.RunAsync($"mend --data {_files["new"]} --from {place.Arguments}"));
         await CliRun.AssertAuditAsync(_files["new"]);
 

@@ -62,7 +62,7 @@ public sealed class SleepingBackupTests : IDisposable
         DamagedStore.ForgetIndex(_files["copy"]);
         var promote = $"promote --data {_files["copy"]} --lost";
 
-        await Following.AssertRefusedAsync(promote, "bank/0. Let the replica catch up", ExitCode.Refused);
+        await Following.AssertRefusedAsync(promote, "Give either --after-loss or --nothing-lost.", ExitCode.Usage);
         await Following.AssertRefusedAsync($"{promote} --nothing-lost", "bank/0. Let the replica catch up", ExitCode.Refused);
         var promotion = await Following.RunAsync("", $"{promote} {accepted}");
 

@@ -182,13 +182,23 @@ public sealed class TimelineTests : IDisposable
                 () => RunAsync(_url, "webhook failed shop --json"), run => run.Out.Contains(text, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_script_that_does_not_say_whether_blocks_were_lost_restores_nothing()
+    {
+        await (await ServeAsync("data")).DisposeAsync();
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+
+        await AssertRefusedAsync(RestoreLine("backup", "again"), "Give either --after-loss or --nothing-lost.", ExitCode.Usage);
+
+        Assert.False(Directory.Exists(_scratch["again"]));
+    }
+
     [Theory]
-    [InlineData("", null, false, "Warning: Give either --after-loss or --nothing-lost.")]
     [InlineData("", "\n", true, "signing-key history")]
     [InlineData("", " No \n", false, "[Y/n]")]
     [InlineData(" --nothing-lost", "y\n", false, "")]
     [InlineData(" --after-loss", null, true, "omit --replace for a restore drill")]
-    public async Task A_person_is_asked_and_a_script_is_warned(string option, string? typed, bool beginsTimeline, string said)
+    public async Task A_person_is_asked_unless_an_option_answers(string option, string? typed, bool beginsTimeline, string said)
     {
         await (await ServeAsync("data")).DisposeAsync();
         await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");

@@ -36,7 +36,8 @@ public sealed class TogetherTests : IDisposable
         await OkAsync(CliRun.Of(["receipt", "verify", receipt, "--key", keys]));
         await OkAsync(CliRun.Of(["audit", export, "--key", keys]));
         await OkAsync(CliRun.Of(["backup", "--data", data, "-o", folder]));
-        await OkAsync(CliRun.Of(["restore", folder, "--data", back, "--key", Path.Combine(data, "signing.key"), "--replace"]));
+        await OkAsync(
+            CliRun.Of(["restore", folder, "--data", back, "--key", Path.Combine(data, "signing.key"), "--replace", "--nothing-lost"]));
 
         // The first starts from its snapshots, the second from its blocks.
         foreach (var store in new[] { data, back })

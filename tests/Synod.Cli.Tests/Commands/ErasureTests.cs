@@ -120,7 +120,7 @@ public sealed class ErasureTests : IDisposable
         Assert.Equal(["Augusta", "flowers-008"], Found([.. FilesIn(folder)], "Lovelace", "flowers-007", "Augusta", "flowers-008"));
         await BackUpAsync();
         var key = Path.Combine(_directory.Data, "signing.key");
-        var restored = await CliRun.Of(["restore", folder, "--data", _directory["restored"], "--key", key, "--replace"]);
+        var restored = await CliRun.Of(["restore", folder, "--data", _directory["restored"], "--key", key, "--replace", "--nothing-lost"]);
         Assert.True(restored.Code == ExitCode.Ok, restored.Error);
 
         async Task BackUpAsync()

@@ -41,7 +41,7 @@ public sealed class TileTests : IAsyncLifetime, IDisposable
         Assert.Contains("1004 entries, 1000 of them new", await FollowAsync(_server, key), StringComparison.Ordinal);
 
         var signingKey = Path.Combine(_scratch.Data, "signing.key");
-        await CliRun.Of(["restore", _scratch["backup"], "--data", _scratch["fork"], "--replace", "--key", signingKey]);
+        await CliRun.Of(["restore", _scratch["backup"], "--data", _scratch["fork"], "--replace", "--nothing-lost", "--key", signingKey]);
         await using var fork = await RunningServer.StartCopyAsync(_scratch["fork"]);
         await PayAsync(fork, "b", 1_100);
         Assert.Contains("is not shown to continue the tree of 1004", await FollowAsync(fork, key), StringComparison.Ordinal);

@@ -132,7 +132,7 @@ public sealed class FencingTests : IDisposable
 
         // Its own change, which the follower shows now, does not fence the service.
         await (await ServeAsync(_scratch.Data)).DisposeAsync();
-        await AssertRefusedAsync(Restore, "The signing key was changed from", ExitCode.Refused);
+        await AssertRefusedAsync(Restore + " --nothing-lost", "The signing key was changed from", ExitCode.Refused);
         await RunAsync("", Restore + " --nothing-lost --force");
 
         var refused = await Assert.ThrowsAsync<ServerStartException>(() => ServeAsync(_scratch["again"]));

@@ -327,7 +327,7 @@ public sealed class FollowerTests : IDisposable
             await using (var follower = await ServerProcess.StartAsync(Copy, "--follow", source.Url, "--trust", Trust, "--urls", url))
             {
                 await CaughtUpAsync(url, source.Url);
-                await AssertRefusedAsync($"promote --data {Copy} --key {key}", "A read replica is running on");
+                await AssertRefusedAsync($"promote --data {Copy} --nothing-lost --key {key}", "A read replica is running on");
             }
 
             await PayAsync(source.Url, "lost", 1);
@@ -337,8 +337,8 @@ public sealed class FollowerTests : IDisposable
         }
 
         await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", "is a read replica's directory");
-        await AssertRefusedAsync($"promote --data {Copy} --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
-        Assert.Matches(@"bank/0 +5 +20", (await RunAsync("", $"promote --data {Copy} --key {key}")).Out);
+        await AssertRefusedAsync($"promote --data {Copy} --nothing-lost --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
+        Assert.Matches(@"bank/0 +5 +20", (await RunAsync("", $"promote --data {Copy} --nothing-lost --key {key}")).Out);
         await using (var promoted = await ServerProcess.StartAsync(Copy, "--urls", url))
         {
             await PayAsync(url, "new", 1);
@@ -419,7 +419,7 @@ public sealed class FollowerTests : IDisposable
         }
 
         await receiver.ListenAgainAsync();
-        await RunAsync("", $"promote --data {Copy} --key {Path.Combine(_scratch.Data, "signing.key")}");
+        await RunAsync("", $"promote --data {Copy} --nothing-lost --key {Path.Combine(_scratch.Data, "signing.key")}");
         await using var promoted = await ServerProcess.StartAsync(Copy, "--private-webhooks");
 
         var delivery = await receiver.NextAsync();
@@ -438,7 +438,7 @@ public sealed class FollowerTests : IDisposable
             await CaughtUpAsync(follower.Url, source.Url);
         }
 
-        await RunAsync("", $"promote --data {Copy} --lost");
+        await RunAsync("", $"promote --data {Copy} --nothing-lost --lost");
         await using var promoted = await RunningServer.StartCopyAsync(Copy);
         await PayAsync(promoted.Url, "new", 1);
         await RunAsync(promoted.Url, "signing-key history -o " + _scratch["new.keys"]);

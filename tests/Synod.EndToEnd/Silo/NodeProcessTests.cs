@@ -128,7 +128,8 @@ public sealed class NodeProcessTests
 
         await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"]]);
         File.Copy(Path.Combine(scratch.Data, SigningKeyFile.Name), machines.Key);
-        await Task.WhenAll(Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", .. machines[n].Options])));
+        await Task.WhenAll(
+            Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", "--nothing-lost", .. machines[n].Options])));
         await machines.RecoverAsync();
 
         Assert.Contains("Lovelace", (await RunAsync(machines, "account show ada --ledger bank")).Out, StringComparison.Ordinal);
