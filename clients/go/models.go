@@ -579,7 +579,7 @@ type LedgerEvent struct {
 	// The version of CloudEvents. Values: 1.0.
 	Specversion string `json:"specversion"`
 
-	// The shard, and the entry's position in its tree. It never changes, and is unique only with the source.
+	// The shard, the entry's position, and maybe a suffix. It never changes, and is unique only with the source.
 	ID string `json:"id"`
 
 	// The ledger's path.

@@ -3,7 +3,6 @@
 
 import { require, within } from './input.js';
 import { CREATIONS, Kind, RESERVATIONS } from './kinds.js';
-import { ProofError } from './text.js';
 
 /** @import { Input } from './input.js' */
 /** @import { Fields, GrantChange } from './types.js' */
@@ -32,6 +31,7 @@ const ADDITIONS = [
   { bit: 4096, name: 'total', kinds: CREATIONS, read: input => input.amount() },
   { bit: 8192, name: 'postAt', kinds: RESERVATIONS, read: input => input.time() },
   { bit: 16384, name: 'grantChanges', kinds: [...CREATIONS, Kind.pendingPosted], read: grantChanges },
+  { bit: 32768, name: 'marksEventIds', kinds: [Kind.ledgerCreated], read: () => true },
 ];
 
 /**
@@ -41,10 +41,6 @@ const ADDITIONS = [
 export function readAdditions(input, entry) {
   const bits = readBits(input);
   const present = ADDITIONS.filter(({ bit }) => bits & bit);
-  if (present.reduce((sum, { bit }) => sum + bit, 0) !== bits) {
-    throw new ProofError('its proof is valid, but its entry has an addition that is not known here.');
-  }
-
   require(present.length > 0, 'it has version 2, but no additions');
   for (const { bit, name, kinds, read } of present) {
     require(kinds.includes(entry.kind), `its kind cannot have the addition ${bit}`);

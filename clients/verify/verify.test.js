@@ -188,10 +188,10 @@ test('a statement needs its witnesses too, and a policy is never ignored', async
   await assert.rejects(verifyStatement(statement, statementKeys, 'quorum none'), TypeError);
 });
 
-test('an entry with an unknown addition is refused, also one that has no bytes', () => {
+test('an entry with an addition of another kind is refused, also one that has no bytes', () => {
   const [, ...body] = Buffer.from(parts['payment on one shard'].text[1].slice('extra '.length), 'base64');
   assert.equal(decodeEntry(Uint8Array.of(2, ...body, 0x10)).isPastOverdraft, true);
-  assert.throws(() => decodeEntry(Uint8Array.of(2, ...body, 0x90, 0x80)), /an addition that is not known here/);
+  assert.throws(() => decodeEntry(Uint8Array.of(2, ...body, 0x90, 0x80)), /cannot have the addition 32768/);
 });
 
 test('the steps of a deletion are read', async () => {

@@ -127,6 +127,10 @@ public sealed class StartingLedgers : ILedgerService
         Ledgers.ReadCalendarAsync(name, cancellationToken);
 
     /// <inheritdoc/>
+    public ValueTask<LedgerStamp> ReadStampAsync(LedgerName name, CancellationToken cancellationToken) =>
+        Ledgers.ReadStampAsync(name, cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => Ledgers.ReadHeadsAsync(cancellationToken);
 
     /// <inheritdoc/>

@@ -528,7 +528,7 @@ export interface EventData {
 export interface LedgerEvent {
   /** The version of CloudEvents. */
   specversion: '1.0';
-  /** The shard, and the entry's position in its tree. It never changes, and is unique only with the source. */
+  /** The shard, the entry's position, and maybe a suffix. It never changes, and is unique only with the source. */
   id: string;
   /** The ledger's path. */
   source: string;

@@ -45,8 +45,12 @@ internal static class LedgerList
 
     private static Ledger.Command? CommandOf(Entry entry, IReadOnlyList<LedgerName> names) => entry switch
     {
-        LedgerCreated ledger when names.Contains(ledger.Name) =>
-            new CreateLedger(ledger.Name, ledger.Shards) { TimeZone = ledger.TimeZone, Together = ledger.Additions?.Together },
+        LedgerCreated ledger when names.Contains(ledger.Name) => new CreateLedger(ledger.Name, ledger.Shards)
+        {
+            TimeZone = ledger.TimeZone,
+            Together = ledger.Additions?.Together,
+            MarksEventIds = ledger.MarksEventIds,
+        },
         LedgerStateChanged step when names.Contains(step.Name) => new ChangeLedgerState(step.Name, step.State, step.Step)
         {
             By = step.By,

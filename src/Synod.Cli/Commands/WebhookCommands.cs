@@ -158,12 +158,15 @@ internal static class WebhookCommands
         var id = new Argument<string?>("EVENT") { Description = "The event's id, such as 0.12.", Arity = arity };
         id.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && (token.Value.Split('.') is not { Length: 2 } numbers || !numbers.All(IsNumber)))
+            if (result.Tokens is [var token] && !IsId(token.Value))
             {
                 result.AddError($"'{token.Value}' is not an event id, such as 0.12.");
             }
         });
         return id;
+
+        static bool IsId(string text) =>
+            text.Split('.') is [var shard, var index, .. { Length: <= 1 }] && IsNumber(shard) && IsNumber(index);
 
         static bool IsNumber(string text) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
     }

@@ -6,7 +6,7 @@ namespace Synod.Client;
 
 /// <summary>An event of a ledger, as a CloudEvent.</summary>
 /// <param name="SpecVersion">The version of CloudEvents.</param>
-/// <param name="Id">The shard, and the entry's position in its tree. It never changes, and is unique only with the source.</param>
+/// <param name="Id">The shard, the entry's position, and maybe a suffix. It never changes, and is unique only with the source.</param>
 /// <param name="Source">The ledger's path.</param>
 /// <param name="Type">The kind of event.</param>
 /// <param name="Subject">The account, or the transaction.</param>

@@ -134,7 +134,7 @@ internal static class AccountEndpoints
         var filter = call.Query.ListedAccounts();
         var match = call.Query.Match();
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
-        var cursors = call.Query.CursorsOf(name, "accounts");
+        var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), "accounts");
         var start = call.Query.After(cursors, CursorContent.AccountPageStartOf);
         var question = new ListAccounts(
             filter with { Heights = start?.Heights }, start?.After, call.Query.Limit(), match, call.Query.LimitUsedPercent());
@@ -177,7 +177,7 @@ internal static class AccountEndpoints
             past = call.Query.Past(name, call.Dates);
         }
 
-        var (views, list) = await call.ReadAccountsAsync(name, ids, past);
+        var (views, list) = await call.ReadAccountsAsync(name, ids, past, call.Query.KnownAsGiven);
         var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds));
         return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, CsvTables.Accounts, listed) : Answers.Json(list);
     }
@@ -222,7 +222,7 @@ internal static class AccountEndpoints
         }
 
         var order = query.Order(ListOrders.OfStatements, dates != default);
-        var cursors = query.CursorsOf(name, account, order);
+        var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), account, order);
         var page = await call.ReadStatementAsync(name, account, order, dates, query.Place(cursors), query.Limit(), query.Consistency());
         if (!call.Caller.May(Right.Read, name))
         {

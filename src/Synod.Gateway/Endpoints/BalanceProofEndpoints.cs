@@ -129,7 +129,7 @@ internal static class BalanceProofEndpoints
         var name = call.Path.Ledger(ledger);
         var account = call.Path.Account(id);
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var cursors = call.Query.CursorsOf(name, account, ListOrders.NewestFirst);
+        var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), account, ListOrders.NewestFirst);
         var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
         var page = await call.AskAboutAsync<StatementPage>(name, account, question);
         return Answers.Json(

@@ -67,6 +67,10 @@ internal sealed class GatewayCall : LedgerCall
         return bytes > MemoryBudget.Uncounted ? ReserveAndSendAsync(request, bytes) : ChargeAndSendAsync(request);
     }
 
+    /// <summary>Reads a ledger's stamp, unless something is wrong with the input so far. The next request then reports that.</summary>
+    public override ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger) =>
+        Errors.Any ? default : _parts.Ledgers.ReadStampAsync(ledger, Http.RequestAborted);
+
     /// <summary>Asks for something that may be large, in the request's <see cref="Turn"/>.</summary>
     public override async Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
     {

@@ -48,7 +48,7 @@ internal static class GrantEndpoints
             filter = call.Query.Grants(call.Dates);
         }
 
-        var cursors = call.Query.CursorsOf(name, "grants");
+        var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), "grants");
         var after = call.Query.After(cursors, CursorContent.GrantPlaceOf);
         var list = await call.AskInTurnAsync(name, new ListGrants(filter, after, call.Query.Limit()));
         var next = list.Next is { } last ? cursors.Write(last) : null;

@@ -28,7 +28,7 @@ internal static class HistoryEndpoints
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var calendar = await call.ReadCalendarAsync(name);
         call.Dates.Know(calendar);
-        var cursors = query.CursorsOf(name, $"history {account}");
+        var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), $"history {account}");
         var place = query.After(cursors, CursorContent.StatementPositionOf);
         var question = new ReadBalanceHistory(
             account, query.IsByMonth(), query.EffectiveDates(call.Dates), query.Limit(), calendar.TimeZone, place?.Position, place?.Height);

@@ -25,7 +25,7 @@ internal static class JournalEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var query = call.Query;
-        var cursors = query.CursorsOf(name, "journal");
+        var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), "journal");
         var question = new ReadJournal(query.EffectiveDates(call.Dates), After: null, query.Limit());
         if (query.After(cursors, CursorContent.ChainPageStartOf) is { } start)
         {

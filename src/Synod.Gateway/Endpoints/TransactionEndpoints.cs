@@ -168,7 +168,7 @@ internal static class TransactionEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var query = call.Query;
-        var cursors = query.CursorsOf(name, "transactions");
+        var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), "transactions");
         var filter = query.Transactions(call.Dates);
         if (await call.LearnCalendarAsync())
         {

@@ -123,7 +123,7 @@ internal static class WebhookEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var webhook = call.Path.Webhook(id);
-        return Answers.Json(ResponseMapper.Of(await call.ReadWebhookAsync(name, webhook), name));
+        return Answers.Json(await call.ShowWebhookAsync(name, webhook));
     }
 
     private static async Task<IResult> CreateAsync(string ledger, string id, GatewayCall call)

@@ -56,7 +56,8 @@ internal sealed partial class EmbeddedClient
             ids.Count is 0 or > SynodClient.MaxAccounts ? $"Give between 1 and {SynodClient.MaxAccounts} account ids."
             : cuts is null ? "Pass the value of 'known' from an earlier response about this ledger."
             : null);
-        return AskAsync(async call => (await call.ReadAccountsAsync(ledger, ids, new Past(before, cuts!))).List, cancellationToken);
+        return AskAsync(
+            async call => (await call.ReadAccountsAsync(ledger, ids, new Past(before, cuts!), known)).List, cancellationToken);
     }
 
     public Task<StatementSlice> ReadStatementPageAsync(
@@ -75,7 +76,8 @@ internal sealed partial class EmbeddedClient
         return AskAsync(
             async call =>
             {
-                var cursors = new StatementCursor(ledger, id, OrderOf(order), call.Ledgers.TimelineOf(ledger));
+                var stamp = await call.ReadStampAsync(ledger);
+                var cursors = new StatementCursor(ledger, id, OrderOf(order), call.Ledgers.TimelineOf(ledger), stamp);
                 var place = default(StatementPosition);
                 ClientExceptions.ThrowIfMalformed(
                     cursor is null || cursors.TryRead(cursor, out place) ? null : "A cursor must be 'next' of the previous page.");

@@ -177,6 +177,8 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
     {
         public ILedgerService Ledgers => ledgers;
 
+        public override ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger) => ledgers.ReadStampAsync(ledger, cancellationToken);
+
         public override async Task<T> SendAsync<T>(IRunnable<T> request)
         {
             if (request is not LedgerCommand command)

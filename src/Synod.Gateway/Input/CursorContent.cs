@@ -40,6 +40,9 @@ internal static class CursorContent
         return new ValueList<ulong>(numbers);
     }
 
+    public static StatementPosition? BarePositionOf(byte[] bytes) =>
+        bytes.Length == sizeof(ulong) ? new StatementPosition(BinaryPrimitives.ReadUInt64BigEndian(bytes), Height: null) : null;
+
     public static StatementPosition? StatementPositionOf(byte[] bytes)
     {
         if (bytes.Length < sizeof(ulong) || NumbersOf(bytes[sizeof(ulong)..]) is not [var height, ..])

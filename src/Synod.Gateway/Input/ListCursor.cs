@@ -13,9 +13,13 @@ namespace Synod.Gateway;
 /// </summary>
 /// <param name="list">Identifies the list, including its filters.</param>
 /// <param name="timeline">For pages, the ledger's timeline: their cursors end with it. Null for positions that have their own.</param>
-internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timeline = null)
+/// <param name="stamp">For pages, the ledger's stamp, which their cursors have after the checksum. Positions have their own.</param>
+internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timeline = null, LedgerStamp stamp = default)
 {
     private const int CheckBytes = 4;
+
+    // Hashed into the checksum of a cursor that has a stamp, which tells it from one that has none.
+    private const string Stamped = "stamped\n";
 
     /// <summary>The cursor of a position in a tree, with the block as of which the list is read.</summary>
     public string Write(ulong position, ulong? height)
@@ -48,19 +52,18 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
     public string Write(IEnumerable<ulong> positions) => Encode(BytesOf(positions));
 
     /// <summary>The cursor of a position in or after a page of events. It names the page's ledger, so another store refuses it.</summary>
-    public string Write(IReadOnlyList<ulong> positions, EventPage page) =>
-        Write(page.LedgerCreatedAt is { } createdAt ? ShardPositions.Bind(positions, createdAt) : positions);
+    public string Write(IReadOnlyList<ulong> positions, EventPage page) => Write(LedgerStamp.Of(page).Bind(positions));
 
     /// <summary>Reads a cursor; null if it is damaged, or of another list.</summary>
     /// <param name="decode">One of the methods of <see cref="CursorContent"/>.</param>
-    /// <exception cref="HistoryLostException">It is of another timeline.</exception>
+    /// <exception cref="HistoryLostException">It is of another store or timeline.</exception>
     public T? Read<T>(string text, Func<byte[], T?> decode)
         where T : struct => ContentOf(text) is { } content ? decode(content) : null;
 
     /// <summary>Reads the cursor of a position in the tree of each shard; null if it is damaged, or of another list.</summary>
     public IReadOnlyList<ulong>? ReadPositions(string text) => ContentOf(text) is { } content ? CursorContent.NumbersOf(content) : null;
 
-    /// <summary>Reads a cursor that is a plain position; false if it is none.</summary>
+    /// <summary>Reads a plain position, which versions before 2.0 gave as the cursor of a statement; false if it is none.</summary>
     /// <exception cref="HistoryLostException">It is of another timeline.</exception>
     public bool TryReadWhole(string text, out ulong position)
     {
@@ -97,16 +100,34 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
         var (bare, its) = timeline is null ? (text, default) : Unmark(text);
         var bytes = Base64Url.IsValid(bare) ? Base64Url.DecodeFromChars(bare) : [];
         var content = bytes.Length > CheckBytes ? bytes[CheckBytes..] : [];
-        return content.Length > 0 && Check(content).SequenceEqual(bytes.AsSpan(0, CheckBytes)) && IsOwn(its) ? content : null;
+        if (timeline is not null && content.Length > sizeof(ulong) && Check(Stamped, content).SequenceEqual(bytes.AsSpan(0, CheckBytes)))
+        {
+            return IsOwn(BinaryPrimitives.ReadUInt64BigEndian(content)) && IsOwn(its) ? content[sizeof(ulong)..] : null;
+        }
+
+        return content.Length > 0 && Check("", content).SequenceEqual(bytes.AsSpan(0, CheckBytes)) && IsOwn(its) ? content : null;
     }
+
+    private bool IsOwn(ulong stampValue) => stamp.Refuses(stampValue)
+        ? throw new HistoryLostException("The cursor is from another store. Start again with the first page.")
+        : true;
 
     private bool IsOwn(Timeline its) => its == timeline.GetValueOrDefault()
         ? true
         : throw new HistoryLostException(
             $"The cursor belongs to {its}, and the ledger is now in {timeline}. Start again with the first page.");
 
-    private string Encode(ReadOnlySpan<byte> place) =>
-        timeline.GetValueOrDefault().Mark(Base64Url.EncodeToString([.. Check(place), .. place]));
+    private string Encode(ReadOnlySpan<byte> place)
+    {
+        if (timeline is not { } ofPages)
+        {
+            return Base64Url.EncodeToString([.. Check("", place), .. place]);
+        }
+
+        byte[] content = [.. new byte[sizeof(ulong)], .. place];
+        BinaryPrimitives.WriteUInt64BigEndian(content, stamp.Value);
+        return ofPages.Mark(Base64Url.EncodeToString([.. Check(Stamped, content), .. content]));
+    }
 
     private static byte[] BytesOf(IEnumerable<ulong> numbers)
     {
@@ -120,36 +141,37 @@ internal sealed class ListCursor(LedgerName ledger, string list, Timeline? timel
         return bytes.ToArray();
     }
 
-    private byte[] Check(ReadOnlySpan<byte> place) =>
-        SHA256.HashData([.. Encoding.UTF8.GetBytes($"{ledger}\n{list}\n"), .. place])[..CheckBytes];
+    private byte[] Check(string kind, ReadOnlySpan<byte> place) =>
+        SHA256.HashData([.. Encoding.UTF8.GetBytes($"{kind}{ledger}\n{list}\n"), .. place])[..CheckBytes];
 }
 
 /// <summary>The cursors of an account's statement.</summary>
 /// <param name="order">The order, one of <see cref="ListOrders"/>.</param>
 /// <param name="timeline">The ledger's timeline.</param>
-internal sealed class StatementCursor(LedgerName ledger, AccountId account, string order, Timeline timeline)
+/// <param name="stamp">The ledger's stamp.</param>
+internal sealed class StatementCursor(LedgerName ledger, AccountId account, string order, Timeline timeline, LedgerStamp stamp)
 {
-    private readonly ListCursor _cursors = new(ledger, $"entries {order} {account}", timeline);
+    private readonly ListCursor _cursors = new(ledger, $"entries {order} {account}", timeline, stamp);
 
     /// <summary>The cursor of the next page; null at the end.</summary>
     public string? After(StatementPage page) =>
         StatementPosition.After(page) is not { } place ? null
 
-        // In this order new entries sort before the first page, so the cursor needs no height.
-        : order == ListOrders.NewestFirst ? timeline.Mark(WireNames.Of(place.Position))
-        : _cursors.Write(place.Position, place.Height);
+        // With the newest first, new entries sort before the first page, so the cursor needs no height.
+        : _cursors.Write(place.Position, order == ListOrders.NewestFirst ? null : place.Height);
 
     /// <summary>Reads a cursor; false if it is damaged, or of another statement.</summary>
     public bool TryRead(string? text, out StatementPosition place)
     {
-        if (order == ListOrders.NewestFirst)
+        var isNewestFirst = order == ListOrders.NewestFirst;
+        if (isNewestFirst && _cursors.TryReadWhole(text ?? "", out var position))
         {
-            var isRead = _cursors.TryReadWhole(text ?? "", out var position);
             place = new StatementPosition(position, Height: null);
-            return isRead;
+            return true;
         }
 
-        var read = _cursors.Read(text ?? "", CursorContent.StatementPositionOf);
+        var read = _cursors.Read<StatementPosition>(
+            text ?? "", isNewestFirst ? CursorContent.BarePositionOf : CursorContent.StatementPositionOf);
         place = read.GetValueOrDefault();
         return read is not null;
     }
@@ -191,13 +213,24 @@ internal static class KnownText
 {
     private const int Numbers = 3;
 
-    public static string Write(LedgerName ledger, IReadOnlyList<ShardCut> known) => CursorOf(ledger).Write(ShardPositions.Join(
-    [
-        .. known.SelectMany(cut => new ShardPosition[]
+    public static string Write(LedgerName ledger, LedgerStamp stamp, IReadOnlyList<ShardCut> known)
+    {
+        var numbers = known.SelectMany(cut => new ShardPosition[]
         {
             new(cut.Size, default), new(cut.Size - cut.First, default), new(cut.Last - cut.Size, cut.Timeline),
-        }),
-    ]));
+        });
+        return CursorOf(ledger).Write(stamp.Bind(ShardPositions.Join([.. numbers])));
+    }
+
+    /// <summary>Checks that a text was not written for a ledger of the same name in another store.</summary>
+    /// <exception cref="HistoryLostException">It was.</exception>
+    public static void RequireOwn(LedgerName ledger, LedgerStamp stamp, string text)
+    {
+        if (stamp.Refuses(CursorOf(ledger).ReadPositions(text) ?? []))
+        {
+            throw new HistoryLostException("The value of 'known' is from another store. Start again without it.");
+        }
+    }
 
     /// <summary>Parses the output of <see cref="Write"/> for the same ledger; null for any other text.</summary>
     public static IReadOnlyList<ShardCut>? Find(LedgerName ledger, string text)

@@ -42,6 +42,9 @@ internal sealed class QueryInput
     /// <summary>True if the query asks for a list of accounts, and not for some by their ids.</summary>
     public bool ListsAccounts => !_query.Keys.Any(name => name is "id" or "effectiveBefore" or "known");
 
+    /// <summary>The parameter <c>known</c> as it was given; null for none.</summary>
+    public string? KnownAsGiven => One("known");
+
     public ReadConsistency Consistency() => One("consistency") switch
     {
         null when IsFollower => ReadConsistency.Local,
@@ -331,14 +334,15 @@ internal sealed class QueryInput
     }
 
     /// <summary>The cursors of a list, which are good for these filters only.</summary>
-    public ListCursor CursorsOf(LedgerName ledger, string list) => new(ledger, string.Join('\n', _query
+    public ListCursor CursorsOf(LedgerName ledger, LedgerStamp stamp, string list) => new(ledger, string.Join('\n', _query
         .Where(pair => pair.Key is not ("cursor" or "limit" or "consistency") && pair.Value.ToString().Length > 0)
         .OrderBy(pair => pair.Key, StringComparer.Ordinal)
         .Select(pair => $"{pair.Key}={pair.Value}")
-        .Prepend(list)), TimelineOf(ledger));
+        .Prepend(list)), TimelineOf(ledger), stamp);
 
     /// <summary>The cursors of an account's statement.</summary>
-    public StatementCursor CursorsOf(LedgerName ledger, AccountId account, string order) => new(ledger, account, order, TimelineOf(ledger));
+    public StatementCursor CursorsOf(LedgerName ledger, LedgerStamp stamp, AccountId account, string order) =>
+        new(ledger, account, order, TimelineOf(ledger), stamp);
 
     /// <summary>The kinds of events that are asked for.</summary>
     public EventKinds Kinds()

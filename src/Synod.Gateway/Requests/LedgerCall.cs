@@ -13,6 +13,9 @@ internal abstract partial class LedgerCall
     /// <summary>Sends a request to the ledgers.</summary>
     public abstract Task<T> SendAsync<T>(IRunnable<T> request);
 
+    /// <summary>Reads the stamp that a ledger's cursors carry. It does not count as a request.</summary>
+    public abstract ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger);
+
     public Task<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question) => SendAsync(new Ask<T>(ledger, question));
 
     /// <summary>Asks for something that may be large.</summary>
@@ -107,15 +110,22 @@ internal abstract partial class LedgerCall
         where T : class => await AskInTurnAsync(ledger, question) ?? throw new ProblemException(NotFoundProblems.Account(ledger, id));
 
     /// <summary>Reads accounts as of one moment. All must exist.</summary>
+    /// <param name="knownText">The text from which <see cref="Past.Known"/> was read; null for none.</param>
     public async Task<(AccountView[] Views, Client.AccountList List)> ReadAccountsAsync(
-        LedgerName ledger, IReadOnlyList<AccountId> ids, Past? past)
+        LedgerName ledger, IReadOnlyList<AccountId> ids, Past? past, string? knownText = null)
     {
+        var stamp = past is null ? default : await ReadStampAsync(ledger);
+        if (knownText is not null)
+        {
+            KnownText.RequireOwn(ledger, stamp, knownText);
+        }
+
         var read = past is null
             ? new PastAccounts(await AskAsync(ledger, new ReadAccounts(ids)), [])
             : await AskAsync(ledger, new ReadPast(ids, past));
         AccountView[] views =
             [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(NotFoundProblems.Account(ledger, ids[i])))];
-        var known = past is null ? null : KnownText.Write(ledger, read.Known);
+        var known = past is null ? null : KnownText.Write(ledger, stamp, read.Known);
         return (views, new([.. views.Select(ResponseMapper.Of)]) { EffectiveBefore = past?.Before, Known = known });
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -13,13 +12,13 @@ internal static partial class ResponseMapper
         foreach (var happened in page.Events)
         {
             positions = ShardPositions.After(positions, happened);
-            yield return Of(happened, ledger, cursors.Write(positions, page));
+            yield return Of(happened, ledger, LedgerStamp.Of(page), cursors.Write(positions, page));
         }
     }
 
     /// <summary>An event with the cursor for continuing after it.</summary>
-    public static Client.LedgerEvent Of(Runtime.LedgerEvent happened, LedgerName ledger, string cursor) => new(
-        "1.0", IdOf(happened), $"/v1/ledgers/{ledger}",
+    public static Client.LedgerEvent Of(Runtime.LedgerEvent happened, LedgerName ledger, LedgerStamp stamp, string cursor) => new(
+        "1.0", stamp.IdOf(happened), $"/v1/ledgers/{ledger}",
         TypeOf(happened.Kind), SubjectOf(happened), happened.Place.Timestamp, "application/json", cursor, DataOf(happened));
 
     /// <summary>The account, or the transaction, that an event is about.</summary>
@@ -57,7 +56,7 @@ internal static partial class ResponseMapper
         return happened with { Data = new EventData(Transaction: shown) { Balances = balances } };
     }
 
-    public static WebhookDetails Of(WebhookState state, LedgerName ledger)
+    public static WebhookDetails Of(WebhookState state, LedgerName ledger, LedgerStamp stamp)
     {
         var webhook = state.Webhook;
         var progress = state.Progress;
@@ -65,7 +64,7 @@ internal static partial class ResponseMapper
         return new WebhookDetails(
             webhook.Name, webhook.Url, webhook.Filter.Prefix, [.. kinds.Select(known => known.Name)], webhook.HasReceipts,
             progress.IsDead ? "dead" : progress.FailingSince is null ? "active" : "failing", progress.FailingSince, progress.Problem,
-            new ListCursor(ledger, "events").Write(progress.Next))
+            new ListCursor(ledger, "events").Write(stamp.Bind(progress.Next)))
         {
             Failed = state.Failed.Count,
             Balances = webhook.Filter.HasBalances,
@@ -75,9 +74,6 @@ internal static partial class ResponseMapper
 
     public static Client.FailedEvent Of(Runtime.FailedEvent failed) =>
         new(failed.Id, TypeOf(failed.Kind), failed.Subject, failed.IsGivenUp ? "dead" : "failing", failed.Since, failed.Problem);
-
-    private static string IdOf(Runtime.LedgerEvent happened) =>
-        happened.Timeline.Mark(string.Create(CultureInfo.InvariantCulture, $"{happened.Place.Shard}.{happened.Place.Index}"));
 
     private static EventType TypeOf(EventKinds kind) => Enum.Parse<EventType>(kind.ToString());
 

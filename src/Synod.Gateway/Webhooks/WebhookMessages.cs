@@ -18,7 +18,7 @@ internal sealed class WebhookMessages(ILedgerService ledgers, LedgerName ledger)
     /// <param name="happened">The event.</param>
     /// <param name="next">For each shard, the position at which to continue after the event.</param>
     public async Task<WebhookMessage> WriteAsync(
-        WebhookState state, LedgerEvent happened, IEnumerable<ulong> next, CancellationToken cancellationToken)
+        WebhookState state, LedgerEvent happened, IReadOnlyList<ulong> next, CancellationToken cancellationToken)
     {
         var of = happened.Entry switch
         {
@@ -29,7 +29,8 @@ internal sealed class WebhookMessages(ILedgerService ledgers, LedgerName ledger)
         var receipt = state.Webhook.HasReceipts && happened.Creation is { } creation
             ? await ledgers.AskAsync(ledger, new FindReceipt(creation.Id, of), cancellationToken)
             : null;
-        var body = ResponseMapper.Of(happened, ledger, _cursors.Write(next)) with { Receipt = receipt };
+        var stamp = await ledgers.ReadStampAsync(ledger, cancellationToken);
+        var body = ResponseMapper.Of(happened, ledger, stamp, _cursors.Write(stamp.Bind(next))) with { Receipt = receipt };
 
         // The specification allows no dot in an id.
         return new WebhookMessage(

@@ -40,7 +40,7 @@ internal record struct ReverseTransactionSurrogate(
     bool PastOverdraft, PendingTerms? Pending, bool IsRest, bool PastFreeze, bool PastLimits, Amount[]? AmountsPastLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.CreateLedger")]
-internal record struct CreateLedgerSurrogate(LedgerName Name, int Shards, string? TimeZone, int? Together);
+internal record struct CreateLedgerSurrogate(LedgerName Name, int Shards, string? TimeZone, int? Together, bool MarksEventIds);
 
 [GenerateSerializer, Immutable, Alias("synod.StateBalance")]
 internal record struct StateBalanceSurrogate(AccountId Id);
@@ -176,10 +176,15 @@ internal sealed class CommandConverters :
             value.IsRest, value.PastFreeze, value.PastLimits, value.PastLimits ? amounts : null);
     }
 
-    public CreateLedger ConvertFromSurrogate(in CreateLedgerSurrogate surrogate) =>
-        new(surrogate.Name, surrogate.Shards) { TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc, Together = surrogate.Together };
+    public CreateLedger ConvertFromSurrogate(in CreateLedgerSurrogate surrogate) => new(surrogate.Name, surrogate.Shards)
+    {
+        TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc,
+        Together = surrogate.Together,
+        MarksEventIds = surrogate.MarksEventIds,
+    };
 
-    public CreateLedgerSurrogate ConvertToSurrogate(in CreateLedger value) => new(value.Name, value.Shards, value.TimeZone, value.Together);
+    public CreateLedgerSurrogate ConvertToSurrogate(in CreateLedger value) =>
+        new(value.Name, value.Shards, value.TimeZone, value.Together, value.MarksEventIds);
 
     public StateBalance ConvertFromSurrogate(in StateBalanceSurrogate surrogate) => new(surrogate.Id);
 

@@ -36,7 +36,8 @@ internal record struct WebhookStateSurrogate(
 
 [GenerateSerializer, Immutable, Alias("synod.FailedEvent")]
 internal record struct FailedEventSurrogate(
-    int Shard, ulong Index, EventKinds Kind, string Subject, ulong[] Next, Timestamp Since, string Problem, bool IsGivenUp, ulong Noted);
+    int Shard, ulong Index, EventKinds Kind, string Subject, ulong[] Next, Timestamp Since, string Problem, bool IsGivenUp, ulong Noted,
+    string? IdMark);
 
 [GenerateSerializer, Immutable, Alias("synod.WebhookCreation")]
 internal record struct WebhookCreationSurrogate(WebhookState? State, string? Secret, string? Refusal);
@@ -126,10 +127,12 @@ internal sealed class EventConverters :
         surrogate.IsGivenUp)
     {
         Noted = surrogate.Noted,
+        IdMark = surrogate.IdMark,
     };
 
     public FailedEventSurrogate ConvertToSurrogate(in FailedEvent value) => new(
-        value.Shard, value.Index, value.Kind, value.Subject, [.. value.Next], value.Since, value.Problem, value.IsGivenUp, value.Noted);
+        value.Shard, value.Index, value.Kind, value.Subject, [.. value.Next], value.Since, value.Problem, value.IsGivenUp, value.Noted,
+        value.IdMark);
 
     public WebhookCreation ConvertFromSurrogate(in WebhookCreationSurrogate surrogate) =>
         new(surrogate.State, surrogate.Secret, surrogate.Refusal);

@@ -7,7 +7,8 @@ internal record struct SeenSurrogate(int Shard, ulong Height, Hash256 Hash);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerInfo")]
 internal record struct LedgerInfoSurrogate(
-    LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet, byte[]? Deletion);
+    LedgerName Name, int Shards, Timestamp CreatedAt, string? TimeZone, int? Together, UInt128 Store, int FirstSet, byte[]? Deletion,
+    bool MarksEventIds);
 
 [GenerateSerializer, Immutable, Alias("synod.LedgerView")]
 internal record struct LedgerViewSurrogate(LedgerInfo Info, ShardHead[] Heads, Setback[]? Setbacks);
@@ -107,11 +108,12 @@ internal sealed class ViewConverters :
             Together = surrogate.Together,
             FirstSet = new AcceptorSetId(surrogate.Store, surrogate.FirstSet),
             Deletion = surrogate.Deletion is { } bytes ? LedgerDeletion.Decode(bytes) : null,
+            MarksEventIds = surrogate.MarksEventIds,
         };
 
     public LedgerInfoSurrogate ConvertToSurrogate(in LedgerInfo value) => new(
         value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together, value.FirstSet.Store, value.FirstSet.Number,
-        value.Deletion?.Encode());
+        value.Deletion?.Encode(), value.MarksEventIds);
 
     public LedgerView ConvertFromSurrogate(in LedgerViewSurrogate surrogate) =>
         new(surrogate.Info, surrogate.Heads) { Setbacks = surrogate.Setbacks };

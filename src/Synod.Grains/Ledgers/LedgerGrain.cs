@@ -88,9 +88,12 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
     public Task<GrantList> ListGrantsAsync(GrantFilter filter, GrantPlace? after, int limit, CancellationToken cancellationToken) =>
         _service.AskAsync(Name, new ListGrants(filter, after, limit), cancellationToken).AsTask();
 
-    public Task<EventPage> ReadEventsAsync(
-        EventFilter filter, IReadOnlyList<ulong>? from, int limit, TimeSpan wait, CancellationToken cancellationToken) =>
-        _service.AskAsync(Name, new ReadEvents(filter, from, limit, wait), cancellationToken).AsTask();
+    public async Task<EventPage> ReadEventsAsync(
+        EventFilter filter, IReadOnlyList<ulong>? from, int limit, TimeSpan wait, CancellationToken cancellationToken)
+    {
+        var page = await _service.AskAsync(Name, new ReadEvents(filter, from, limit, wait), cancellationToken);
+        return new EventPage(page.Stamp.Bind(page.From), page.Events, page.Stamp.Bind(page.Next));
+    }
 
     public Task<IReadOnlyList<AccountSum>> SumAccountsAsync(
         SumFilter filter, CancellationToken cancellationToken) =>

@@ -27,6 +27,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know the permissions <c>call</c> and <c>follow</c>.</summary>
     public const int WithCallAndFollow = 12;
 
+    /// <summary>The first format whose programs know ledgers whose event ids end with a mark of their creation.</summary>
+    public const int WithMarkedEventIds = 12;
+
     /// <summary>The first format whose programs decrypt the URL of a webhook.</summary>
     internal const int WithEncryptedUrls = 12;
 
@@ -54,6 +57,7 @@ public static class StoreFormats
     internal static int Of(ReadOnlySpan<byte> bytes, Entry? entry) => (EntryKind)bytes[1] switch
     {
         EntryKind.SettingChanged when HasEncryptedUrl((SettingChanged)entry!) => WithEncryptedUrls,
+        EntryKind.LedgerCreated when ((LedgerCreated)entry!).MarksEventIds => WithMarkedEventIds,
         EntryKind.ShardOpened => OfSigner(((ShardOpened)entry!).SignerKey.Span),
         EntryKind.SignerChanged => OfSigner(((SignerChanged)entry!).SignerKey.Span),
         _ => OldestWritten,

@@ -149,6 +149,9 @@ public sealed record CreateLedger(LedgerName Name, int Shards) : Command
 
     /// <summary>The hash of its member list, if a consortium decides its blocks; otherwise null. Ledgers set it; clients do not.</summary>
     public Hash256? Members { get; init; }
+
+    /// <summary>True if the ids of its events end with a mark of its creation. The service sets it; clients do not.</summary>
+    public bool MarksEventIds { get; init; }
 }
 
 /// <summary>

@@ -38,6 +38,9 @@ public sealed record Additions
     /// <summary>The hash of the member list of a new consortium ledger; null in all other entries.</summary>
     public Hash256? Members { get; init; }
 
+    /// <summary>True if the ids of a new ledger's events end with a mark of its creation; false in all other entries.</summary>
+    public bool MarksEventIds { get; init; }
+
     /// <summary>The ranges in which a transaction left some of its accounts; null for none.</summary>
     public ValueList<Bound>? Bounds { get; init; }
 
@@ -51,10 +54,17 @@ public sealed record Additions
     public ValueList<GrantChange>? GrantChanges { get; init; }
 
     /// <summary>The additions of an entry that creates a ledger or opens a shard; null for none.</summary>
-    internal static Additions? OfLedger(int? together, string timeZone = LedgerCalendar.Utc, Hash256? members = null) =>
-        together is null && members is null && timeZone == LedgerCalendar.Utc
+    internal static Additions? OfLedger(
+        int? together, string timeZone = LedgerCalendar.Utc, Hash256? members = null, bool marksEventIds = false) =>
+        together is null && members is null && timeZone == LedgerCalendar.Utc && !marksEventIds
             ? null
-            : new Additions { TimeZone = timeZone == LedgerCalendar.Utc ? null : timeZone, Together = together, Members = members };
+            : new Additions
+            {
+                TimeZone = timeZone == LedgerCalendar.Utc ? null : timeZone,
+                Together = together,
+                Members = members,
+                MarksEventIds = marksEventIds,
+            };
 
     /// <summary>The additions of an entry that posts a reservation, or ends it; null for none.</summary>
     internal static Additions? Of(Timestamp? effectiveAt, Capture? capture) =>
@@ -89,4 +99,5 @@ internal enum AdditionBits
     Total = 4096,
     PostAt = 8192,
     GrantChanges = 16384,
+    MarkedEventIds = 32768,
 }

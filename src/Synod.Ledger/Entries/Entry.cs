@@ -143,4 +143,7 @@ public sealed record LedgerCreated(Timestamp Timestamp, LedgerName Name, int Sha
 
     /// <summary>Where its accounts are.</summary>
     public ShardLayout Layout => new(Shards, Additions?.Together);
+
+    /// <summary>True if the ids of its events end with a mark of its creation.</summary>
+    public bool MarksEventIds => Additions is { MarksEventIds: true };
 }

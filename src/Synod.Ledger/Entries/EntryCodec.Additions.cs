@@ -113,6 +113,7 @@ public static partial class EntryCodec
                 Total = bits.HasFlag(AdditionBits.Total) ? reader.Amount() : null,
                 PostAt = bits.HasFlag(AdditionBits.PostAt) ? reader.Time() : null,
                 GrantChanges = bits.HasFlag(AdditionBits.GrantChanges) ? ReadGrantChanges(ref reader) : null,
+                MarksEventIds = bits.HasFlag(AdditionBits.MarkedEventIds),
             };
     }
 
@@ -317,6 +318,7 @@ public static partial class EntryCodec
         | (additions.Total is null ? AdditionBits.None : AdditionBits.Total)
         | (additions.PostAt is null ? AdditionBits.None : AdditionBits.PostAt)
         | (additions.GrantChanges is null ? AdditionBits.None : AdditionBits.GrantChanges)
+        | (additions.MarksEventIds ? AdditionBits.MarkedEventIds : AdditionBits.None)
         | (additions.TimeZone is null ? AdditionBits.None : AdditionBits.TimeZone);
 
     private static AdditionBits AllowedFor(EntryKind kind) => kind switch
@@ -331,7 +333,7 @@ public static partial class EntryCodec
         EntryKind.PendingPosted => AdditionBits.Date | AdditionBits.Capture | AdditionBits.GrantChanges,
         EntryKind.HoldCommitted => AdditionBits.Date | AdditionBits.Capture,
         EntryKind.PendingVoided or EntryKind.PendingReplaced or EntryKind.PendingExpired => AdditionBits.Capture,
-        EntryKind.LedgerCreated => AdditionBits.TimeZone | AdditionBits.Together | AdditionBits.Members,
+        EntryKind.LedgerCreated => AdditionBits.TimeZone | AdditionBits.Together | AdditionBits.Members | AdditionBits.MarkedEventIds,
         EntryKind.ShardOpened => AdditionBits.Together,
         _ => AdditionBits.None,
     };

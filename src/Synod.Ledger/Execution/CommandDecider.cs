@@ -356,7 +356,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         {
             return Decision.Try(new LedgerCreated(Time, create.Name, create.Shards)
             {
-                Additions = Additions.OfLedger(create.Together, create.TimeZone, create.Members),
+                Additions = Additions.OfLedger(create.Together, create.TimeZone, create.Members, create.MarksEventIds),
             });
         }
 

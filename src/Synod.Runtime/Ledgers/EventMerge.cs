@@ -53,7 +53,7 @@ internal sealed class EventMerge
                 : page.Position);
         return new EventPage(ShardPositions.Join(_from), merged.Items, ShardPositions.Join([.. next]))
         {
-            LedgerCreatedAt = _ledger.CreatedAt,
+            Stamp = LedgerStamp.Of(_ledger.Info),
             IsAtEnd = merged.Next is null,
         };
     }

@@ -132,6 +132,10 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
+    /// <summary>Like <see cref="HasAsync"/>, but asks nobody. So it may be false for a while after another process's raise.</summary>
+    internal bool IsKnownToHave(int format) =>
+        Math.Max(_known, store?.KnownFormat ?? 0) >= format && !_isInDoubt && Peers?.IsAnyKnownOlder(format) != true;
+
     /// <inheritdoc/>
     public void CheckKnownLimit(int format)
     {

@@ -3,13 +3,6 @@ namespace Synod.Runtime;
 /// <content>Checks that the cursors which readers send back belong to this ledger, and do not come from another store.</content>
 public sealed partial class LedgerShards
 {
-    /// <inheritdoc cref="EventPage.LedgerCreatedAt"/>
-    /// <remarks>
-    /// Also null for the ledger directory (the list of ledgers), and if this object was created without reading the ledger's record from
-    /// that directory.
-    /// </remarks>
-    internal Timestamp? CreatedAt => info.Members is null && info.CreatedAt != default ? info.CreatedAt : null;
-
     /// <summary>Validates an event cursor, and returns the reader's position in each shard. An empty cursor means the start.</summary>
     /// <exception cref="HistoryLostException">The cursor comes from another store.</exception>
     internal ShardPosition[] PositionsIn(IReadOnlyList<ulong> list)
@@ -25,9 +18,9 @@ public sealed partial class LedgerShards
             throw RefuseEvents(DescribeShardCounts(positions.Length));
         }
 
-        if (CreatedAt is { } createdAt && ShardPositions.IsOfAnotherLedger(list, createdAt))
+        if (LedgerStamp.Of(info).Refuses(list))
         {
-            throw RefuseEvents($"It is not of this ledger '{info.Name}', which was created at {createdAt}.");
+            throw RefuseEvents($"It is not of this ledger '{info.Name}', which was created at {info.CreatedAt}.");
         }
 
         return positions;

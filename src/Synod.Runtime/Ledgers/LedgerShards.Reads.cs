@@ -34,7 +34,8 @@ public sealed partial class LedgerShards
         return !read.Any(page => page.IsLost) ? read : throw new HistoryLostException(
             $"The ledger '{info.Name}' was recovered with data loss, and has lost entries that this reader has already read.")
         {
-            After = ShardPositions.Join([.. read.Zip(from, (page, at) => page.IsLost ? page.Position : at)]),
+            After = LedgerStamp.Of(info).Bind(
+                ShardPositions.Join([.. read.Zip(from, (page, at) => page.IsLost ? page.Position : at)])),
         };
     }
 

@@ -183,12 +183,8 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
 /// <param name="Next">The cursor for the next page. Store the whole list of numbers, and send it back unchanged.</param>
 public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEvent> Events, IReadOnlyList<ulong> Next)
 {
-    /// <summary>
-    /// When the ledger was created, which distinguishes it from ledgers of the same name in other stores. Restores and read replicas
-    /// preserve this time. Null for a consortium ledger, which each member creates at a different time, and in a page from
-    /// <c>ILedgerGrain</c>.
-    /// </summary>
-    public Timestamp? LedgerCreatedAt { get; init; }
+    /// <summary>The ledger's stamp, for the page's cursors and event ids.</summary>
+    internal LedgerStamp Stamp { get; init; }
 
     /// <summary>True if this process reached the end of every shard's chain while it read the page.</summary>
     internal bool IsAtEnd { get; init; }

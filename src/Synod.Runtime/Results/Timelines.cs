@@ -20,7 +20,7 @@ public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 /// number of entries read from each shard. After a recovery with data loss, a separator and each shard's timeline (its branch of history)
 /// follow. So lost history is detected even for a client that knows nothing of timelines.
 /// </summary>
-/// <remarks>A list may end with the time of its ledger's creation, after the timelines.</remarks>
+/// <remarks>A list may end with its ledger's <see cref="LedgerStamp"/>, after the timelines.</remarks>
 public static class ShardPositions
 {
     private const ulong Separator = ulong.MaxValue;
@@ -41,31 +41,6 @@ public static class ShardPositions
         return [.. entries.Select((one, i) => new ShardPosition(one, new Timeline((uint)list.ElementAtOrDefault(entries.Length + 1 + i))))];
     }
 
-    /// <summary>
-    /// Appends the ledger's creation time (<see cref="EventPage.LedgerCreatedAt"/>) to a cursor, so that a ledger of the same name in
-    /// another store refuses the cursor.
-    /// </summary>
-    public static ulong[] Bind(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
-    {
-        var positions = Split(list);
-        return
-        [
-            .. positions.Select(position => position.Entries),
-            Separator,
-            .. positions.Select(position => (ulong)position.Timeline.Value),
-            (ulong)ledgerCreatedAt.Microseconds,
-        ];
-    }
-
-    /// <summary>
-    /// True if the cursor belongs to another ledger: the creation time that <see cref="Bind"/> appended differs from the given one.
-    /// </summary>
-    internal static bool IsOfAnotherLedger(IReadOnlyList<ulong> list, Timestamp ledgerCreatedAt)
-    {
-        var index = (2 * Split(list).Length) + 1;
-        return index < list.Count && list[index] != (ulong)ledgerCreatedAt.Microseconds;
-    }
-
     /// <summary>Returns the cursor from which to continue reading after an event.</summary>
     /// <param name="before">The cursor before the event. For a page's first event, that is <see cref="EventPage.From"/>.</param>
     /// <param name="happened">The event.</param>
@@ -74,8 +49,29 @@ public static class ShardPositions
         ArgumentNullException.ThrowIfNull(happened);
         var positions = Split(before);
         positions[happened.Place.Shard] = new ShardPosition(happened.Place.Index + 1, happened.Timeline);
-        return Join(positions);
+        return Bind(Join(positions), StampOf(before));
     }
+
+    /// <summary>Appends a <see cref="LedgerStamp.Value"/> to a cursor, unless it is 0.</summary>
+    internal static ulong[] Bind(IReadOnlyList<ulong> list, ulong stamp)
+    {
+        if (stamp == 0)
+        {
+            return [.. list];
+        }
+
+        var positions = Split(list);
+        return
+        [
+            .. positions.Select(position => position.Entries),
+            Separator,
+            .. positions.Select(position => (ulong)position.Timeline.Value),
+            stamp,
+        ];
+    }
+
+    /// <summary>Returns the <see cref="LedgerStamp.Value"/> at the end of a cursor; 0 if it has none.</summary>
+    internal static ulong StampOf(IReadOnlyList<ulong> list) => list.ElementAtOrDefault((2 * Split(list).Length) + 1);
 }
 
 /// <summary>

@@ -24,6 +24,9 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// <summary>The hash of the consortium's member list, if a consortium decides the ledger's blocks; otherwise null.</summary>
     public Hash256? Members { get; init; }
 
+    /// <inheritdoc cref="LedgerCreated.MarksEventIds"/>
+    public bool MarksEventIds { get; init; }
+
     /// <summary>
     /// The set of acceptors on which the chains of this ledger's shards begin. If the store's current set of acceptors (its base set) is
     /// newer, the chains begin on that set instead.
@@ -62,6 +65,7 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
         TimeZone = LedgerCalendar.TryFind(entry.TimeZone, out var calendar) ? calendar.TimeZone : entry.TimeZone,
         Together = entry.Layout.Together,
         Members = entry.Additions?.Members,
+        MarksEventIds = entry.MarksEventIds,
         FirstSet = state.FirstSetOf(entry.Name),
         Deletion = state.Deletions.GetValueOrDefault(entry.Name),
     };

@@ -151,6 +151,9 @@ public interface ILedgerService
     async ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
         LedgerCalendars.Of(name, await ListLedgersAsync(cancellationToken));
 
+    /// <summary>Returns a ledger's stamp, without calling any of its shards; the default value if no ledger has that name.</summary>
+    ValueTask<LedgerStamp> ReadStampAsync(LedgerName name, CancellationToken cancellationToken) => default;
+
     /// <summary>
     /// Returns the head (the newest block's height and hash) of every shard. An awake shard's head comes from its leader's memory, and a
     /// sleeping shard's head from the row that was stored when it fell asleep.

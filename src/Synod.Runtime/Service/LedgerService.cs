@@ -124,8 +124,11 @@ public abstract partial class LedgerService : ILedgerService
                     $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name, such as Europe/Prague.", nameof(ledger));
             }
 
+            // Older programs would show a marked ledger's events under other ids. The mark alone is no reason to raise the format.
+            var marksEventIds = Format?.IsKnownToHave(StoreFormats.WithMarkedEventIds) == true;
+
             // Cancellation only stops the wait: a ledger that was created must still be opened.
-            return await CreateAndOpenAsync(ledger with { TimeZone = zone }).WaitAsync(cancellationToken);
+            return await CreateAndOpenAsync(ledger with { TimeZone = zone, MarksEventIds = marksEventIds }).WaitAsync(cancellationToken);
         });
 
     /// <inheritdoc/>
@@ -166,12 +169,12 @@ public abstract partial class LedgerService : ILedgerService
         });
 
     /// <inheritdoc/>
-    public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) => AnswerAsync(async () =>
-        LedgerCalendars.Of(
-            name,
-            (FindOpen(name)?.Info ?? FindInCopy(name)) is { } known
-                ? [known]
-                : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken)));
+    public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AnswerAsync(async () => LedgerCalendars.Of(name, await ListNamedAsync(name, cancellationToken)));
+
+    /// <inheritdoc/>
+    public ValueTask<LedgerStamp> ReadStampAsync(LedgerName name, CancellationToken cancellationToken) =>
+        AnswerAsync(async () => await ListNamedAsync(name, cancellationToken) is [var ledger] ? LedgerStamp.Of(ledger) : default);
 
     /// <inheritdoc/>
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
@@ -267,6 +270,12 @@ public abstract partial class LedgerService : ILedgerService
         ThrowIfUnavailable();
         return answer();
     });
+
+    // Returns a ledger's record, if it exists, without opening the ledger. The record may be stale, so read only what never changes.
+    private async ValueTask<IReadOnlyList<LedgerInfo>> ListNamedAsync(LedgerName name, CancellationToken cancellationToken) =>
+        (FindOpen(name)?.Info ?? FindInCopy(name)) is { } known
+            ? [known]
+            : await FindLedgersAsync(ListLedgers.Named(name), cancellationToken);
 
     private async Task<LedgerCreation> CreateAndOpenAsync(CreateLedger ledger)
     {

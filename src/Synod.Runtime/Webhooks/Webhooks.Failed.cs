@@ -40,14 +40,14 @@ public sealed partial class Webhooks
             }
 
             // After a crash, an event that is already recorded may come again.
-            var known = now.Failed.ToDictionary(failed => failed.Id);
-            var room = MaxFailed - known.Keys.Except(events.Select(failed => failed.Id)).Count();
+            var known = now.Failed.ToDictionary(failed => failed.Key);
+            var room = MaxFailed - known.Keys.Except(events.Select(failed => failed.Key)).Count();
             FailedEvent[] added = [.. events.Take(room)];
             await ChangeAsync(
                 shards,
                 added.Select(failed => new ChangeSetting(
-                    WebhookSettings.FailedOf(state.Webhook.Name, failed.Id), WebhookSettings.Write(state.Created, failed),
-                    known.GetValueOrDefault(failed.Id)?.Noted)),
+                    WebhookSettings.FailedOf(state.Webhook.Name, failed.Key), WebhookSettings.Write(state.Created, failed),
+                    known.GetValueOrDefault(failed.Key)?.Noted)),
                 cancellationToken);
             return added.Length;
         });
@@ -102,6 +102,6 @@ public sealed partial class Webhooks
         });
 
     private static ChangeSetting Change(WebhookState state, FailedEvent failed, FailedEvent? now) => new(
-        WebhookSettings.FailedOf(state.Webhook.Name, failed.Id), now is null ? "" : WebhookSettings.Write(state.Created, now),
+        WebhookSettings.FailedOf(state.Webhook.Name, failed.Key), now is null ? "" : WebhookSettings.Write(state.Created, now),
         failed.Noted);
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Synod.Proofs;
 
 namespace Synod.Runtime;
@@ -189,10 +188,16 @@ public sealed partial class Webhooks
     private WebhookUrls UrlsOf(LedgerShards ledger) => new(ledger.Info.Name, _signer.Keys.Cipher);
 
     private async ValueTask<IReadOnlyList<WebhookState>> ListAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        WebhookSettings.Read(await ledger.Shards[0].SettingsAsync(cancellationToken), UrlsOf(ledger));
+        [.. WebhookSettings.Read(await ledger.Shards[0].SettingsAsync(cancellationToken), UrlsOf(ledger))
+            .Select(state => WithIdMarks(state, ledger))];
 
     private async ValueTask<WebhookState?> FindAsync(LedgerShards ledger, string name, CancellationToken cancellationToken) =>
-        WebhookSettings.Find(await ledger.Shards[0].SettingsAsync(cancellationToken), name, UrlsOf(ledger));
+        WebhookSettings.Find(await ledger.Shards[0].SettingsAsync(cancellationToken), name, UrlsOf(ledger)) is { } state
+            ? WithIdMarks(state, ledger)
+            : null;
+
+    private static WebhookState WithIdMarks(WebhookState state, LedgerShards ledger) =>
+        state with { Failed = new([.. state.Failed.Select(failed => failed with { IdMark = LedgerStamp.Of(ledger.Info).IdMark })]) };
 
     private static async ValueTask<WebhookState?> NoteAsync(
         LedgerShards ledger, WebhookState state, WebhookProgress progress, CancellationToken cancellationToken)
@@ -291,15 +296,21 @@ public sealed record FailedEvent(
     int Shard, ulong Index, EventKinds Kind, string Subject, ValueList<ulong> Next, Timestamp Since, string Problem, bool IsGivenUp = false)
 {
     /// <summary>The id of the event.</summary>
-    public string Id => Timeline.Mark(Place);
+    public string Id => LedgerStamp.IdOf(Shard, Index, Timeline, IdMark);
+
+    /// <summary>The end of the ledger's event ids before any recovery with data loss; null for none.</summary>
+    public string? IdMark { get; init; }
 
     /// <summary>
     /// The position of the ledger entry that last saved this record. An update succeeds only if the record is still at that position.
     /// </summary>
     public ulong Noted { get; init; }
 
-    /// <summary>The event's shard and position as text. It is the id without the timeline (the branch of the ledger's history).</summary>
-    internal string Place => string.Create(CultureInfo.InvariantCulture, $"{Shard}.{Index}");
+    /// <summary>The event's shard and position as text. It is the id without its suffix.</summary>
+    internal string Place => LedgerStamp.IdOf(Shard, Index, Timeline.First, mark: null);
+
+    /// <summary>Identifies the event in the name of its setting.</summary>
+    internal string Key => Timeline.Mark(Place);
 
     internal Timeline Timeline => ShardPositions.Split(Next).ElementAtOrDefault(Shard).Timeline;
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Synod.Ledger;
 using Synod.Server;
 using Synod.Storage.Sqlite;
@@ -34,12 +35,44 @@ public sealed class MaxFormatTests : IDisposable
         Assert.Equal(12, await FormatAsync(server.Url));
     }
 
+    [Fact]
+    public async Task Only_ledgers_that_are_created_in_format_12_have_marked_event_ids_and_restores_keep_them()
+    {
+        await (await RunningServer.StartAsync(Options with { MaxFormat = 11 })).DisposeAsync();
+        await using var server = await RunningServer.StartAsync(Options);
+        await CreateAsync("old");
+        Assert.Equal(11, await FormatAsync(server.Url));
+        await RunAsync(server.Url, "store raise-format");
+        await CreateAsync("new");
+        await RunAsync(server.Url, "ledger create old");
+        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(server.Url, $"restore {_scratch["backup"]} --data {_scratch["restored"]} --ledger new");
+        await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
+
+        Assert.Matches(@"^0\.\d+$", await IdAsync(server.Url, "old"));
+        Assert.Matches(@"^0\.\d+\.[0-9a-f]{8}$", await IdAsync(server.Url, "new"));
+        Assert.Equal(await IdAsync(server.Url, "new"), await IdAsync(restored.Url, "new"));
+
+        async Task CreateAsync(string ledger)
+        {
+            await RunAsync(server.Url, "ledger create " + ledger);
+            Assert.Equal(ExitCode.Ok, (await CliRun.Of($"{OpenHolder} --ledger {ledger} --server {server.Url}")).Code);
+        }
+
+        static async Task<string?> IdAsync(string url, string ledger)
+        {
+            using var http = new HttpClient();
+            using var page = JsonDocument.Parse(await http.GetStringAsync($"{url}/v1/ledgers/{ledger}/events?wait=0"));
+            return page.RootElement.GetProperty("events")[0].GetProperty("id").GetString();
+        }
+    }
+
     [Theory]
     [InlineData(null, 12)]
     [InlineData(11, 11)]
     public async Task A_new_replica_and_a_restored_store_get_the_newest_format_that_their_limit_allows(int? limit, int format)
     {
-        await using var source = await RunningServer.StartAsync(Options);
+        await using var source = await RunningServer.StartAsync(Options with { MaxFormat = 11 });
         await OpenBankAsync(source.Url, shards: 1, _scratch["trust"]);
         var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
         await using var replica = await RunningServer.StartAsync(copy with { MaxFormat = limit });
@@ -57,8 +90,12 @@ public sealed class MaxFormatTests : IDisposable
     public async Task A_replica_stops_before_a_block_above_its_limit_and_a_restore_refuses_it()
     {
         await using var receiver = await WebhookReceiver.StartAsync();
+        await using (var before = await RunningServer.StartAsync(Options with { MaxFormat = 11 }))
+        {
+            await OpenBankAsync(before.Url, shards: 1, _scratch["trust"]);
+        }
+
         await using var source = await RunningServer.StartAsync(Options with { AllowsPrivateWebhooks = true });
-        await OpenBankAsync(source.Url, shards: 1, _scratch["trust"]);
         var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
         await using (var limited = await RunningServer.StartAsync(copy with { MaxFormat = 11 }))
         {

@@ -74,7 +74,7 @@ public sealed class SleepingBackupTests : IDisposable
     [InlineData(" --max-format 11", 11)]
     public async Task A_restore_writes_heads_and_timers_in_the_newest_format_that_its_limit_allows(string limit, int format)
     {
-        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 1 --id hold --pending 7d");
+        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 1 --id hold --pending 7d", 11);
         await RunAsync(server, BackUp);
 
         await RunAsync(server, $"restore {_files["backup"]} --data {_files["copy"]}{limit}");
@@ -144,10 +144,10 @@ public sealed class SleepingBackupTests : IDisposable
         await Following.CaughtUpAsync(replica.Url, source.Url);
     }
 
-    private async Task<RunningServer> StartAsync(string command)
+    private async Task<RunningServer> StartAsync(string command, int? maxFormat = null)
     {
         var options = new ServerOptions(_files.Data, "http://127.0.0.1:0") { SleepAfter = TimeSpan.FromMilliseconds(5) };
-        var server = await RunningServer.StartAsync(options);
+        var server = await RunningServer.StartAsync(options with { MaxFormat = maxFormat });
         await RunAsync(server, "ledger create oldest");
         await server.OpenBankAsync();
         await RunAsync(server, command);

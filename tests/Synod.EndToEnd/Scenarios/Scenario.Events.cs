@@ -54,8 +54,10 @@ public partial class Scenario
         Assert.True(received.IsSignedWith(created["secret"]));
         Assert.Equal(($"{bank.Path}/{Hook}", "synod.posted"), (created.Headers["Location"], received.Json.GetProperty("type").GetString()));
         Assert.Equal("my:2", received.Json.GetProperty("subject").GetString());
-        var timeline = setting is Server { IsSetBack: true } ? "_[0-9a-f]{8}" : "";
-        Assert.Matches($"^{bank.Name}_[0-3]_[0-9]+{timeline}$", received.Id);
+
+        // A store in memory has no format, so its ids have no suffix.
+        var suffix = setting is Server ? "_[0-9a-f]{8}" : "(_[0-9a-f]{8})?";
+        Assert.Matches($"^{bank.Name}_[0-3]_[0-9]+{suffix}$", received.Id);
         var receipt = LedgerReceipt.Verify(received.Json.GetProperty("receipt").GetString()!, await KeysAsync(bank));
         Assert.Equal("my:2", Assert.IsType<TransactionPosted>(receipt.Subject.Entry).Id.Value);
 

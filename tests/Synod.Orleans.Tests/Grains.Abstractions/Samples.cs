@@ -120,10 +120,12 @@ internal static class Samples
         var value = constructor.Invoke(
             [.. constructor.GetParameters().Select(one => Part(one.ParameterType, one.Name!, nullability.Create(one)))]);
 
-        // Only a consortium's own process sets the members of a ledger, so no grain call carries them.
+        // Only a consortium's own process sets the members of a ledger, so no grain call carries them. A mark would change the id of a
+        // failed event, which the golden grain state has.
         foreach (var property in PublicTypes.PropertiesOf(type).Where(one => one.SetMethod is { IsPublic: true })
             .Where(one => PublicTypes.IsOwn(one.DeclaringType!))
-            .Where(one => (type, one.Name) != (typeof(CreateLedger), nameof(CreateLedger.Members))))
+            .Where(one => (type, one.Name) != (typeof(CreateLedger), nameof(CreateLedger.Members)))
+            .Where(one => (type, one.Name) != (typeof(Runtime.FailedEvent), nameof(Runtime.FailedEvent.IdMark))))
         {
             property.SetValue(value, Part(property.PropertyType, property.Name, nullability.Create(property)));
         }

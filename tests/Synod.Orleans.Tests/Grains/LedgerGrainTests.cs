@@ -65,6 +65,9 @@ public class LedgerGrainTests(SharedClusters clusters)
         var filter = new EventFilter("a", EventKinds.Posted);
         var before = await ledger.ReadEventsAsync(filter, [], 10, TimeSpan.Zero, default);
 
+        var otherStore = new LedgerStamp(1, MarksEventIds: false);
+        Assert.True(otherStore.Refuses(before.Next));
+        Assert.True(otherStore.Refuses(before.Events.Aggregate(before.From, ShardPositions.After)));
         var waiting = ledger.ReadEventsAsync(filter, before.Next, 10, TimeSpan.FromSeconds(20), default);
         await ledger.SubmitAsync([LedgerCluster.Pay("t-1", "world", "b", 7), LedgerCluster.Pay("t-2", "world", "a", 7)], default);
 

@@ -96,7 +96,7 @@ public sealed class EventServiceTests : IAsyncLifetime
             var wait = await _time.Waits.ReadAsync();
             var health = await HealthAsync(host);
             Assert.Equal((HealthStatus.Unhealthy, 0), (health.Status, _database.Handled.Reader.Count));
-            Assert.Matches(@"^Handler fails at the event 0\.\d+ of 'shop': The database is gone\.$", health.Description);
+            Assert.Matches(@"^Handler fails at the event 0\.\d+\.[0-9a-f]{8} of 'shop': The database is gone\.$", health.Description);
             _database.FailsBefore = i < 2 ? "b" : null;
             _time.Advance(wait);
         }

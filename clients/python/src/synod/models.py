@@ -624,7 +624,7 @@ class LedgerEvent:
     specversion: Literal["1.0"]
     """The version of CloudEvents."""
     id: str
-    """The shard, and the entry's position in its tree. It never changes, and is unique only with the source."""
+    """The shard, the entry's position, and maybe a suffix. It never changes, and is unique only with the source."""
     source: str
     """The ledger's path."""
     type: Literal["synod.account-opened", "synod.posted", "synod.reserved", "synod.pending-posted", "synod.pending-voided", "synod.pending-expired", "synod.metadata-changed", "synod.committed", "synod.limit-warning"]

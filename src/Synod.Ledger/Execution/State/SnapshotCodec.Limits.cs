@@ -31,12 +31,13 @@ public static partial class SnapshotCodec
         }
     }
 
-    private static void ReadLimits(ref ByteReader reader, ShardState state, bool isExtended)
+    private static void ReadLimits(ref ByteReader reader, ShardState state, byte version)
     {
+        var isExtended = version >= WithExtendedLimits;
         var book = state.LimitBook;
         book.Ends = new PeriodEnds(reader.Time(), reader.Time());
         var count = reader.U64();
-        if (book.Ends.Day > book.Ends.Month || (count == 0 && book.Ends == default))
+        if (book.Ends.Day > book.Ends.Month || (count == 0 && book.Ends == default && version <= WithExtendedLimits))
         {
             throw reader.Fault("its day ends after its month, or it has neither a day nor a debit limit");
         }

@@ -11,7 +11,8 @@ public static partial class SnapshotCodec
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
     // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, version 10 no changed
-    // grants and no notes, version 11 no debit limits, and version 12 only the limits of 1.9. All of them are read.
+    // grants and no notes, version 11 no debit limits, version 12 only the limits of 1.9, and version 13 no ledger with marked event ids.
+    // All of them are read.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -25,6 +26,7 @@ public static partial class SnapshotCodec
     private const byte WithNotes = 11;
     private const byte WithLimits = 12;
     private const byte WithExtendedLimits = 13;
+    private const byte WithMarkedIds = 14;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -60,7 +62,7 @@ public static partial class SnapshotCodec
         WriteFrontier(ref writer, state.Frontier);
         WriteAccounts(ref writer, state.Accounts);
         WritePendings(ref writer, state, version);
-        WriteLedgers(ref writer, state.Ledgers);
+        WriteLedgers(ref writer, state.Ledgers, version);
         WriteHolds(ref writer, state.Holds);
         writer.Time(state.Closing.Before);
         writer.Time(state.Closing.SettledBefore);
@@ -106,7 +108,7 @@ public static partial class SnapshotCodec
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithExtendedLimits);
+        var version = reader.Version(WithoutHolds, WithMarkedIds);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -151,7 +153,7 @@ public static partial class SnapshotCodec
 
         if (version >= WithLimits)
         {
-            ReadLimits(ref reader, state, isExtended: version >= WithExtendedLimits);
+            ReadLimits(ref reader, state, version);
         }
 
         reader.End();
@@ -162,6 +164,11 @@ public static partial class SnapshotCodec
     // The versions above 9 are valid only for a state that needs them. Version 1.10 would drop any other, and replay the whole chain.
     private static byte VersionOf(StateCopy state)
     {
+        if (state.Ledgers.Any(ledger => ledger.Entry.MarksEventIds))
+        {
+            return WithMarkedIds;
+        }
+
         if (state.LimitedCount > 0 || state.Ends != default)
         {
             return WithExtendedLimits;
@@ -236,7 +243,7 @@ public static partial class SnapshotCodec
         }
     }
 
-    private static void WriteLedgers(ref ByteWriter writer, IReadOnlyList<(LedgerCreated Entry, ulong Position)> ledgers)
+    private static void WriteLedgers(ref ByteWriter writer, IReadOnlyList<(LedgerCreated Entry, ulong Position)> ledgers, byte version)
     {
         writer.U32(ledgers.Count);
         foreach (var (ledger, position) in ledgers)
@@ -247,6 +254,10 @@ public static partial class SnapshotCodec
             writer.U64(position);
             writer.Name(ledger.TimeZone);
             writer.Commitment(ledger.Additions?.Members);
+            if (version >= WithMarkedIds)
+            {
+                writer.Flag(ledger.MarksEventIds);
+            }
         }
     }
 
@@ -395,7 +406,8 @@ public static partial class SnapshotCodec
             var position = reader.U64();
             var zone = version >= WithChanges ? reader.TimeZone() : LedgerCalendar.Utc;
             var members = version >= WithConsortia ? reader.Commitment() : null;
-            var ledger = new LedgerCreated(time, name, shards) { Additions = Additions.OfLedger(together, zone, members) };
+            var marksEventIds = version >= WithMarkedIds && reader.Flag();
+            var ledger = new LedgerCreated(time, name, shards) { Additions = Additions.OfLedger(together, zone, members, marksEventIds) };
             var isInOrder = (before is null || position > before) && position < state.TreeSize;
             if (!isInOrder || state.Ledgers.ContainsKey(name) || state.Key.Ledger != LedgerName.Directory)
             {
@@ -404,6 +416,11 @@ public static partial class SnapshotCodec
 
             before = position;
             state.DirectoryBook.Add(ledger, position);
+        }
+
+        if (version == WithMarkedIds && !state.Ledgers.Values.Any(ledger => ledger.MarksEventIds))
+        {
+            throw reader.Fault("it has no ledger with marked event ids");
         }
     }
 }

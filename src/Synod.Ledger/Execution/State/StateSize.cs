@@ -26,7 +26,7 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
     private const int PerHolder = 224;
     private const int PerGrantNote = 512;
     private const int PerShard = 64 << 10;
-    private const int PerListedLedger = 256;
+    private const int PerListedLedger = 512;
     private const int PerKeyRecord = 1 << 10;
 
     /// <summary>The sum of the parts.</summary>

@@ -74,6 +74,23 @@ public class SnapshotTests
     }
 
     [Fact]
+    public void A_ledger_with_marked_event_ids_needs_format_12_and_keeps_its_mark_in_version_14()
+    {
+        var state = new ShardState(ShardKey.Directory);
+        var draft = state.Draft(new Timestamp(1), UInt128.One);
+        draft.OpenShard(1, "example.com/synod/0", new byte[] { 1 });
+        Assert.True(draft.TryExecute(new CreateLedger(LedgerName.Parse("old"), 1), History.Empty, default, out _));
+        Assert.True(draft.TryExecute(new CreateLedger(LedgerName.Parse("new"), 1) { MarksEventIds = true }, History.Empty, default, out _));
+        var block = BlockCodec.Encode(draft.Seal());
+        state.Commit(draft);
+
+        var written = SnapshotCodec.Encode(state);
+
+        Assert.Equal((12, 14), (StoreFormats.OfBlock(block), (int)written[0]));
+        Assert.Equal([false, true], SnapshotCodec.Decode(written).LedgersByAge.Select(ledger => ledger.MarksEventIds));
+    }
+
+    [Fact]
     public void A_copy_stays_as_it_was_while_the_state_goes_on()
     {
         var shard = new TestShard().Have(Make.Open("a", "unlimited"), Make.Open("b"), Make.Open("c", "unlimited"));

@@ -49,4 +49,7 @@ internal class ForwardedLedgers(ILedgerService next) : ILedgerService
 
     public virtual ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
         next.AskAsync(ledger, question, cancellationToken);
+
+    public ValueTask<LedgerStamp> ReadStampAsync(LedgerName name, CancellationToken cancellationToken) =>
+        next.ReadStampAsync(name, cancellationToken);
 }

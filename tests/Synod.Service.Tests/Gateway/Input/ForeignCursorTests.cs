@@ -84,7 +84,89 @@ public sealed class ForeignCursorTests : IAsyncLifetime
     {
         ShardPosition[] positions = [new(5, new Timeline(timeline)), new(9, Timeline.First)];
 
-        Assert.Equal(positions, ShardPositions.Split(ShardPositions.Bind(ShardPositions.Join(positions), Timestamp.Max)));
+        Assert.Equal(positions, ShardPositions.Split(new LedgerStamp(42, true).Bind(ShardPositions.Join(positions))));
+    }
+
+    [Theory]
+    [InlineData("transactions?limit=1")]
+    [InlineData("accounts?limit=1")]
+    [InlineData("journal?limit=1")]
+    [InlineData("accounts/cash/entries?limit=1")]
+    [InlineData("accounts/cash/entries?limit=1&order=asc")]
+    [InlineData("accounts/cash/entries?limit=1&order=effective")]
+    public async Task A_page_cursor_is_refused_by_a_longer_ledger_in_another_store(string list)
+    {
+        var own = await StartAsync(shards: 1, payments: 3);
+        var second = $"{list}&cursor={(await ReadAsync(own, list)).GetProperty("next")}";
+
+        await ReadAsync(own, second);
+        await AssertForeignAsync(await StartAsync(shards: 1, payments: 9), second);
+    }
+
+    [Fact]
+    public async Task Known_is_refused_by_a_longer_ledger_in_another_store()
+    {
+        var own = await StartAsync(shards: 1, payments: 3);
+        var again = $"{Past}&known={(await ReadAsync(own, Past)).GetProperty("known")}";
+
+        await ReadAsync(own, again);
+        await AssertForeignAsync(await StartAsync(shards: 1, payments: 9), again);
+    }
+
+    [Fact]
+    public async Task The_cursors_of_a_webhook_are_refused_by_a_longer_ledger_in_another_store_and_its_ids_are_those_of_the_feed()
+    {
+        var (ledgers, own) = await RealLedgers.StartWithBankAsync(1);
+        _started.Push(ledgers);
+        _started.Push(own);
+        var webhook = new Webhook("orders", "https://example.com/", new EventFilter("", EventKinds.All), HasReceipts: false);
+        var state = (await ledgers.Service.Webhooks!.CreateAsync(Name, webhook, default)).State!;
+        var page = await ledgers.Service.AskAsync(Name, new ReadEvents(webhook.Filter, [], 1), default);
+        var message = await new WebhookMessages(ledgers.Service, Name).WriteAsync(state, page.Events[0], page.Next, default);
+        var sent = JsonSerializer.Deserialize<JsonElement>(message.Body);
+        var other = await StartAsync(shards: 1, payments: 9);
+
+        foreach (var cursor in new[] { sent.GetProperty("cursor"), (await ReadAsync(own, "webhooks/orders")).GetProperty("next") })
+        {
+            await ReadAsync(own, $"{Events}&after={cursor}");
+            await AssertForeignAsync(other, $"{Events}&after={cursor}");
+        }
+
+        var id = (await IdsAsync(own))[0];
+        Assert.Equal((id, "bank_" + id.Replace('.', '_')), (sent.GetProperty("id").GetString(), message.Id));
+    }
+
+    [Fact]
+    public async Task Page_cursors_without_a_stamp_stay_valid()
+    {
+        const string Statement = "accounts/cash/entries?limit=1";
+        var host = await StartAsync(shards: 1, payments: 3);
+        var newest = (await ReadAsync(host, Statement)).GetProperty("entries")[0].GetProperty("index");
+        var accounts = new ListCursor(Name, "accounts").Write(AccountId.Parse("cash"), [2UL]);
+
+        Assert.Contains("t-1", (await ReadAsync(host, $"{Statement}&cursor={newest}")).GetRawText(), StringComparison.Ordinal);
+        await ReadAsync(host, "accounts?cursor=" + accounts);
+    }
+
+    [Fact]
+    public async Task Two_new_stores_share_no_event_id()
+    {
+        var one = await IdsAsync(await StartAsync(shards: 1, payments: 2));
+        var other = await IdsAsync(await StartAsync(shards: 1, payments: 2));
+
+        Assert.Equal(5, one.Length);
+        Assert.All(one, id => Assert.Matches(@"^0\.\d+\.[0-9a-f]{8}$", id));
+        Assert.Empty(one.Intersect(other));
+    }
+
+    [Fact]
+    public void The_members_of_a_consortium_share_a_stamp_that_another_consortium_refuses()
+    {
+        var own = new LedgerInfo(Name, 1, new Timestamp(1)) { Members = Hash256.Of("ours"u8) };
+        var cursor = LedgerStamp.Of(own).Bind([5]);
+
+        Assert.False(LedgerStamp.Of(own with { CreatedAt = new Timestamp(2) }).Refuses(cursor));
+        Assert.True(LedgerStamp.Of(own with { Members = Hash256.Of("theirs"u8) }).Refuses(cursor));
     }
 
     [Theory]
@@ -147,6 +229,9 @@ public sealed class ForeignCursorTests : IAsyncLifetime
 
     private static async Task<JsonElement> ReadAsync(GatewayHost host, string read) =>
         await (await host.Client.GetAsync(Bank + read)).EnsureSuccessStatusCode().JsonAsync();
+
+    private static async Task<string[]> IdsAsync(GatewayHost host) =>
+        [.. (await ReadAsync(host, Events)).GetProperty("events").EnumerateArray().Select(one => one.GetProperty("id").GetString()!)];
 
     private static async Task<JsonElement> AssertForeignAsync(GatewayHost host, string read)
     {
