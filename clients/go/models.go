@@ -60,7 +60,7 @@ type DebitLimitUsage struct {
 	// The first day of each period, as a day of the week or of the month; omitted for 1.
 	StartDay int `json:"startDay,omitzero"`
 
-	// The used share at which the ledger warns once in each period; omitted for no warning.
+	// The used share at which the ledger warns; omitted for no warning.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
 
 	// An amount that adds to the limit until the present period ends.
@@ -279,7 +279,7 @@ type AccountDebitLimit struct {
 	// The first day of each period, as a day of the week or of the month; omitted for 1.
 	StartDay int `json:"startDay,omitzero"`
 
-	// The used share at which the ledger warns once in each period; omitted for no warning.
+	// The used share at which the ledger warns; omitted for no warning.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
 
 	// An amount that adds to the limit until the present period ends.
@@ -414,7 +414,7 @@ type DebitLimit struct {
 	// last day.
 	StartDay int `json:"startDay,omitzero"`
 
-	// The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning.
+	// The used share, 1 to 100, at which the ledger warns; omitted for no warning.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
 }
 

@@ -26,7 +26,7 @@ export function editLimits(ledger, account) {
     fields: [
       debitNormalNotice(account),
       PERIODS.map(per => fieldsOf(per, asset, oldOf(per))),
-      h('p.quiet', 'Leave an amount empty for no limit. 0 refuses every debit. A warning is an event, once a period, for your webhooks.'),
+      h('p.quiet', 'Leave an amount empty for no limit. 0 refuses every debit. A warning is an event for your webhooks.'),
       unknown.map(limit => h('p.quiet', `The ${limitName(limit.per).toLowerCase()} stays as it is.`)),
     ],
     review(values) {

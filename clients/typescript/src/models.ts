@@ -128,7 +128,7 @@ export interface DebitLimitUsage {
   resetsAt: Time;
   /** The first day of each period, as a day of the week or of the month; omitted for 1. */
   startDay?: number | null;
-  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  /** The used share at which the ledger warns; omitted for no warning. */
   warnAtPercent?: number | null;
   /** An amount that adds to the limit until the present period ends. */
   extra?: bigint;
@@ -288,7 +288,7 @@ export interface AccountDebitLimit {
   resetsAt: Time;
   /** The first day of each period, as a day of the week or of the month; omitted for 1. */
   startDay?: number | null;
-  /** The used share at which the ledger warns once in each period; omitted for no warning. */
+  /** The used share at which the ledger warns; omitted for no warning. */
   warnAtPercent?: number | null;
   /** An amount that adds to the limit until the present period ends. */
   extra: bigint;
@@ -400,7 +400,7 @@ export interface DebitLimit {
   /** The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
    * last day. */
   startDay?: number | null;
-  /** The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning. */
+  /** The used share, 1 to 100, at which the ledger warns; omitted for no warning. */
   warnAtPercent?: number | null;
 }
 

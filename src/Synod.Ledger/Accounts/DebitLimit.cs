@@ -16,7 +16,7 @@ public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? StartDay { get; init; }
 
-    /// <summary>The used share, 1 to 100, at which the ledger warns once in each period; null for no warning.</summary>
+    /// <summary>The used share, 1 to 100, at which the ledger warns; null for no warning.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
 

@@ -14,7 +14,7 @@ public sealed record DebitLimitUsage(LimitPeriod Per, Amount Amount, Amount Used
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? StartDay { get; init; }
 
-    /// <summary>The used share at which the ledger warns once in each period; null for no warning.</summary>
+    /// <summary>The used share at which the ledger warns; null for no warning.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
 
@@ -44,7 +44,7 @@ public sealed record AccountDebitLimit(AccountId Account, Asset Asset, LimitPeri
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? StartDay { get; init; }
 
-    /// <summary>The used share at which the ledger warns once in each period; null for no warning.</summary>
+    /// <summary>The used share at which the ledger warns; null for no warning.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
 

@@ -3,8 +3,10 @@ namespace Synod.Ledger;
 /// <content>The entries that set debit limits and their periods, and those that must follow an opening, a change or a debit.</content>
 internal sealed partial class AuditBooks
 {
-    // The limits whose warnings must come next, and those whose running periods must now get the end of a new start day.
-    private readonly List<(AccountId Id, AuditedLimit Limit)> _owedWarnings = [];
+    // The limits whose warnings come next. A repeated warning may be absent, since blocks below its store format have none.
+    private readonly List<(AccountId Id, AuditedLimit Limit)> _dueWarnings = [];
+
+    // The limits whose running periods must now get the end of a new start day.
     private readonly List<(AccountId Id, AuditedLimit Limit)> _owedPeriods = [];
 
     // The account that was just opened, if its rule has limits.
@@ -64,7 +66,8 @@ internal sealed partial class AuditBooks
     /// <summary>The fault if an entry is still owed when another one comes, or the block ends; null for none.</summary>
     private string? OwedEntryProblem()
     {
-        if (_owedWarnings is [var warning, ..])
+        _dueWarnings.RemoveAll(due => due.Limit.HasWarned);
+        if (_dueWarnings is [var warning, ..])
         {
             return $"The warning for a debit limit of the account '{warning.Id}' is missing.";
         }
@@ -154,14 +157,14 @@ internal sealed partial class AuditBooks
     private string? Warn(LimitWarned warned)
     {
         var stated = warned.Limit;
-        var number = _owedWarnings.FindIndex(owed => owed.Id == stated.Account && owed.Limit.Terms == stated.ToLimit());
+        var number = _dueWarnings.FindIndex(due => due.Id == stated.Account && due.Limit.Terms == stated.ToLimit());
         if (number < 0)
         {
             return $"No debit just before it causes this warning for the account '{stated.Account}'.";
         }
 
-        var limit = _owedWarnings[number].Limit;
-        _owedWarnings.RemoveAt(number);
+        var limit = _dueWarnings[number].Limit;
+        _dueWarnings.RemoveAt(number);
         limit.HasWarned = true;
         var isAsBooked = stated.Used.Value == limit.Used && stated.Extra == limit.Extra && stated.ResetsAt == limit.EndsAt
             && stated.Asset == _accounts[stated.Account].Asset;

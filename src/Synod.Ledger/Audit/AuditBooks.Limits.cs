@@ -99,7 +99,7 @@ internal sealed partial class AuditBooks
                     limit.Counted[id] = counted;
                 }
 
-                if (limit.Used > before && RiseProblem(entry, debits.Key, limit) is { } problem)
+                if (limit.Used > before && RiseProblem(entry, debits.Key, limit, before) is { } problem)
                 {
                     return problem;
                 }
@@ -116,8 +116,8 @@ internal sealed partial class AuditBooks
         return hasAvoidedCount ? null : "It passes debit limits, although none of them would have counted it.";
     }
 
-    /// <summary>Checks a limit whose use an entry has raised, and notes the warning that must follow.</summary>
-    private string? RiseProblem(Entry entry, AccountId id, AuditedLimit limit)
+    /// <summary>Checks a limit whose use an entry has raised, and notes the warning that must or may follow.</summary>
+    private string? RiseProblem(Entry entry, AccountId id, AuditedLimit limit, BigInteger before)
     {
         if (entry.Timestamp >= _day.DayEndsAt)
         {
@@ -140,9 +140,14 @@ internal sealed partial class AuditBooks
             return $"The account '{id}' passes its debit limit.";
         }
 
-        if (limit.Terms.WarnAtPercent is { } percent && !limit.HasWarned && limit.Used * 100 >= allowed * percent)
+        if (limit.Terms.WarnAtPercent is not { } percent || limit.Used * 100 < allowed * percent)
         {
-            _owedWarnings.Add((id, limit));
+            return null;
+        }
+
+        if (!limit.HasWarned || before * 100 < allowed * percent)
+        {
+            _dueWarnings.Add((id, limit));
         }
 
         return null;

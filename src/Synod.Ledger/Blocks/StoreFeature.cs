@@ -24,6 +24,9 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A reversal of the transaction that restored a grant.</summary>
     internal static StoreFeature RepeatedChargeback { get; } = new(StoreFormats.WithRepeatedChargebacks, "a reversal of a restored grant");
 
+    /// <summary>A warning of a debit limit whose use has fallen below the threshold since its last one, and reached it again.</summary>
+    internal static StoreFeature RepeatedWarning { get; } = new(StoreFormats.WithRepeatedWarnings, "a debit limit that warns again");
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.

@@ -30,6 +30,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know ledgers whose event ids end with a mark of their creation.</summary>
     public const int WithMarkedEventIds = 12;
 
+    /// <summary>The first format whose programs accept a second warning of a debit limit in one period.</summary>
+    internal const int WithRepeatedWarnings = 12;
+
     /// <summary>The first format whose programs decrypt the URL of a webhook.</summary>
     internal const int WithEncryptedUrls = 12;
 

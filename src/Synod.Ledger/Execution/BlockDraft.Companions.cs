@@ -86,6 +86,7 @@ public sealed partial class BlockDraft
     private void AppendAccepted(Entry entry)
     {
         StageAccepted(entry);
+        NoteStagedFeature();
         _ = TryAppend(entry, Metadata.None, default, out _);
     }
 

@@ -49,6 +49,7 @@ internal abstract class Subscription(string ledgers, SubscriberGrains subscriber
         AccountId[] accounts =
         [
             .. data.Account is { } opened ? [opened.Id] : Array.Empty<AccountId>(),
+            .. data.DebitLimit is { } limit ? [limit.Account] : Array.Empty<AccountId>(),
             .. (data.Transaction?.Transfers ?? []).SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }),
             .. (data.Transaction?.Sides ?? []).Select(side => side.Account),
             .. (data.Balances ?? []).Select(balance => balance.Account),

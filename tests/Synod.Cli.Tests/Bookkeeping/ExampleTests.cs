@@ -19,7 +19,12 @@ public sealed class ExampleTests : IAsyncDisposable
         new("bank") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
         new("sales") { Asset = Euro, Overdraft = Overdraft.Unlimited },
         new("*:credits") { Asset = Euro },
-        new("*:agents:*") { Asset = Euro, DebitLimits = [new(LimitPeriod.Week, Euro.ToAmount(20)) { WarnAtPercent = 80 }] },
+        new("*:agents:*")
+        {
+            Asset = Euro,
+            Overdraft = Overdraft.Unlimited,
+            DebitLimits = [new(LimitPeriod.Week, Euro.ToAmount(20)) { WarnAtPercent = 80 }],
+        },
     ];
 
     // A Wednesday.
@@ -84,6 +89,26 @@ public sealed class ExampleTests : IAsyncDisposable
         Assert.Equal("acme:agents:coder", warning.Data.DebitLimit?.Account.Value);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task An_estimate_holds_the_budget_and_the_credits_until_it_is_settled_and_leaves_the_warning(int shards)
+    {
+        await OpenAsync(shards, credits: 30);
+
+        await _agents.ReserveAsync("call-1", "acme", "writer", 18);
+        Assert.Matches("has 2.00 EUR left", await _agents.ChargeAsync("call-2", "acme", "writer", 3));
+        Assert.Equal("The customer needs more credits.", await _agents.ChargeAsync("call-2", "acme", "coder", 13));
+
+        await _agents.SettleAsync("call-1", 1);
+        Assert.Null(await _agents.ChargeAsync("call-3", "acme", "writer", 16));
+
+        Assert.Equal(1300, await BalanceAsync("acme:credits"));
+        Assert.Equal(0, await BalanceAsync("acme:agents:writer"));
+        var warnings = await _ledger.Client.WatchAsync(Books, types: [EventType.LimitWarning]).Take(2).ToListAsync();
+        Assert.Equal(["1800", "1700"], warnings.Select(warning => warning.Data.DebitLimit?.Used.ToString()));
+    }
+
     private async Task OpenAsync(int shards, decimal credits)
     {
         await _ledger.Client.CreateLedgerAsync(Books, shards);
@@ -118,6 +143,22 @@ public sealed class ExampleTests : IAsyncDisposable
             {
                 return "The customer needs more credits.";
             }
+        }
+
+        public async Task ReserveAsync(string call, string customer, string agent, decimal estimate)
+        {
+            var credits = AccountId.Parse($"{customer}:credits");
+            var budget = AccountId.Parse($"{customer}:agents:{agent}");
+            var amount = Euro.ToAmount(estimate);
+            var payment = new SubmitTransaction(
+                TransactionId.Parse(call), new Transfer(credits, budget, amount), new Transfer(budget, Sales, amount));
+            await ledger.SubmitAsync(Books, payment with { Pending = new PendingTerms(TimeoutSeconds: 600) });
+        }
+
+        public async Task SettleAsync(string call, decimal price)
+        {
+            var amount = Euro.ToAmount(price);
+            await ledger.PostAsync(Books, TransactionId.Parse(call), [amount, amount]);
         }
 
         public async Task RefundAsync(string call)

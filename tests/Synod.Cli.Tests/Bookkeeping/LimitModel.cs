@@ -107,6 +107,7 @@ internal sealed class LimitModel
             return Describe(refusing);
         }
 
+        var wereAtThreshold = _limits.FindAll(IsAtThreshold);
         TransactionId? reservation = transaction.Pending is null ? null : transaction.Id;
         var step = transaction.PastLimits ? -1 : Step;
         foreach (var (payer, kept, count) in debits)
@@ -117,7 +118,7 @@ internal sealed class LimitModel
 
         foreach (var limit in counted.SelectMany(debit => LimitsOf(debit.Payer)))
         {
-            if (!limit.HasWarned && 100 * Used(limit) >= limit.Terms.WarnAtPercent * limit.Allowed)
+            if (IsAtThreshold(limit) && !(limit.HasWarned && wereAtThreshold.Contains(limit)))
             {
                 limit.HasWarned = true;
                 Warnings.Add(Describe(limit));
@@ -126,6 +127,8 @@ internal sealed class LimitModel
 
         return null;
     }
+
+    private bool IsAtThreshold(Limit limit) => 100 * Used(limit) >= limit.Terms.WarnAtPercent * limit.Allowed;
 
     private Limit? FindRefusing(Debit debit)
     {

@@ -182,6 +182,27 @@ public sealed class SubscriptionTests
     private static IEnumerable<IServiceProvider> SilosOf(InProcessTestCluster cluster) =>
         cluster.Silos.Where(silo => silo.IsActive).Select(silo => silo.ServiceProvider);
 
+    [Fact]
+    public async Task The_warning_of_a_limit_reaches_the_grain_of_its_account()
+    {
+        var warnings = new SynodSubscriptionOptions { Query = new() { Prefix = "wallets:", Types = [EventType.LimitWarning] } };
+        var builder = new InProcessTestClusterBuilder(1).AddSynodLedger();
+        builder.ConfigureSilo((_, silo) => _app.AddTo(silo, restsAtOnce: false).AddSynodSubscription<IWatcher>(Shop, warnings));
+        await using var cluster = builder.Build();
+        await cluster.DeployAsync();
+        var client = SilosOf(cluster).First().GetRequiredService<ISynodClient>();
+        var limit = new DebitLimit(LimitPeriod.Month, new Amount(100)) { WarnAtPercent = 80 };
+        var rule = new ChartRule("*") { Asset = Asset.Parse("EUR/2"), Overdraft = Overdraft.Unlimited, DebitLimits = [limit] };
+        await client.CreateLedgerAsync(Shop);
+        await client.SetChartAsync(Shop, [rule]);
+
+        var rent = new Transfer(AccountId.Parse("wallets:ada"), AccountId.Parse("sales"), new Amount(90));
+        await client.SubmitAsync(Shop, new SubmitTransaction(TransactionId.Parse("rent"), rent));
+
+        await Eventually.TrueAsync(() => _app.Calls.Count > 0);
+        Assert.Equal(["wallets:ada"], _app.SubjectsOf("wallets:ada"));
+    }
+
     private static async Task OpenAsync(InProcessTestCluster cluster)
     {
         // The oldest ledger never sleeps.

@@ -169,7 +169,7 @@ class DebitLimitUsage:
     start_day: int | None = None
     """The first day of each period, as a day of the week or of the month; omitted for 1."""
     warn_at_percent: int | None = None
-    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    """The used share at which the ledger warns; omitted for no warning."""
     extra: Amount = 0
     """An amount that adds to the limit until the present period ends."""
     left: Amount | None = field(default=None, compare=False)
@@ -350,7 +350,7 @@ class AccountDebitLimit:
     start_day: int | None = None
     """The first day of each period, as a day of the week or of the month; omitted for 1."""
     warn_at_percent: int | None = None
-    """The used share at which the ledger warns once in each period; omitted for no warning."""
+    """The used share at which the ledger warns; omitted for no warning."""
     extra: Amount
     """An amount that adds to the limit until the present period ends."""
     left: Amount
@@ -478,7 +478,7 @@ class DebitLimit:
     """The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
     last day."""
     warn_at_percent: int | None = None
-    """The used share, 1 to 100, at which the ledger warns once in each period; omitted for no warning."""
+    """The used share, 1 to 100, at which the ledger warns; omitted for no warning."""
 
 
 @dataclass(kw_only=True, slots=True)

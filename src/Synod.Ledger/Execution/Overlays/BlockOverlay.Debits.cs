@@ -61,8 +61,9 @@ internal sealed partial class BlockOverlay
 
         for (var i = 0; i < counters.Length; i++)
         {
-            counters[i] = counters[i].After(change, Ends);
-            if (isRise && counters[i].IsWarningDue)
+            var before = counters[i];
+            counters[i] = before.After(change, Ends);
+            if (isRise && counters[i].IsAtThreshold && MayWarnAfter(before))
             {
                 staged.Warnings.Add(new LimitWarned(time, counters[i].Report(Existing(id), counters[i].EndsAt)));
             }
@@ -71,6 +72,9 @@ internal sealed partial class BlockOverlay
         staged.Accounts.Add((Accounts.FindNumber(id), counters));
         return null;
     }
+
+    /// <summary>True if a limit has not warned yet, or if releases have since taken its use below the threshold.</summary>
+    private bool MayWarnAfter(LimitCounter before) => !before.HasWarned || (!before.IsAtThreshold && Allows(StoreFeature.RepeatedWarning));
 
     /// <summary>Begins the weeks and anniversary months that are not running. Only a leader's trial can; elsewhere it is false.</summary>
     private bool TryBeginOwnPeriods(StagedLimits staged, AccountId id, LimitCounter[] counters)

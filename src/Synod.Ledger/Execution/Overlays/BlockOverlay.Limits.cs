@@ -7,6 +7,9 @@ internal sealed partial class BlockOverlay
     private OrderedDictionary<int, LimitCounter[]>? _limits;
     private PeriodEnds? _ends;
 
+    // The warnings that the last committed debit has caused, and that have not followed it yet.
+    private List<LimitWarned>? _dueWarnings;
+
     // In a trial, the calendar by which a debit may begin its limits' own periods; otherwise null.
     private LedgerCalendar? _calendar;
 
@@ -44,6 +47,7 @@ internal sealed partial class BlockOverlay
     /// <summary>Commits the staged entry's effect on limits.</summary>
     public void CommitLimits()
     {
+        _dueWarnings = StagedLimits?.Warnings;
         if (StagedLimits is not { } staged)
         {
             return;
@@ -105,15 +109,17 @@ internal sealed partial class BlockOverlay
     private Refusal? StageWarning(LimitWarned entry)
     {
         var id = entry.Limit.Account;
-        if (FindCounter(id, entry.Limit.Per) is not { IsWarningDue: true } counter
+        if (FindCounter(id, entry.Limit.Per) is not { IsAtThreshold: true } counter
             || !counter.IsRunning(time)
-            || entry.Limit != counter.Report(Existing(id), counter.EndsAt))
+            || entry.Limit != counter.Report(Existing(id), counter.EndsAt)
+            || (counter.HasWarned && _dueWarnings?.Contains(entry) != true))
         {
             return LimitRefusals.NoWarning(entry);
         }
 
         StageCounter(id, counter with { HasWarned = true });
-        return null;
+        StagedLimits!.Warnings.AddRange(_dueWarnings?.Where(due => due != entry) ?? []);
+        return counter.HasWarned ? Use(StoreFeature.RepeatedWarning, StoreFeature.BeyondMaxFormat) : null;
     }
 
     private void StageCounter(AccountId id, LimitCounter changed)

@@ -29,9 +29,8 @@ internal sealed record LimitCounter(DebitLimit Limit)
     /// <summary>The most by which an entry may raise <see cref="Used"/>.</summary>
     public UInt128 Left => LimitMath.Left(Limit.Amount.Value, Extra.Value, Used);
 
-    /// <summary>True if a counted debit that leaves it like this causes a warning.</summary>
-    public bool IsWarningDue =>
-        !HasWarned && Limit.WarnAtPercent is { } percent && LimitMath.HasUsed(percent, Limit.Amount.Value, Extra.Value, Used);
+    /// <summary>True if <see cref="Used"/> is at or above the share at which it warns.</summary>
+    public bool IsAtThreshold => Limit.WarnAtPercent is { } percent && LimitMath.HasUsed(percent, Limit.Amount.Value, Extra.Value, Used);
 
     /// <summary>True if it has a period that contains a time.</summary>
     public bool IsRunning(Timestamp time) => time < EndsAt;

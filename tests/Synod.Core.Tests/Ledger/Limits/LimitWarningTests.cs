@@ -19,8 +19,39 @@ public sealed class LimitWarningTests : IDisposable
         var limit = new AccountDebitLimit(Make.Account("ada"), Make.Usd, Daily, new(100), new(80), Make.At(Day)) { WarnAtPercent = 80 };
         Assert.Equal(new LimitWarned(Make.At(4), limit), _shard.Draft.Effects[^1].Entry);
 
-        Assert.Equal("3", _shard.Have(Make.VoidIt("r")).KindsOf(Pay("a", 10)));
+        Assert.Equal("3", _shard.KindsOf(Pay("a", 10)));
+        Assert.Equal("3", _shard.Have(Make.VoidIt("r")).KindsOf(Pay("c", 1)));
         Assert.Equal("37 3 41", _shard.Next(Day).KindsOf(Pay("b", 100)));
+    }
+
+    [Fact]
+    public void An_estimate_that_is_released_leaves_the_warning_to_the_spending_that_stays()
+    {
+        Assert.Equal("37 4 41", _shard.Next(Day).KindsOf(Hold("estimate", 90)));
+        _shard.Have(new PostPending(Make.Id("estimate"), [new Amount(1)]));
+        Assert.Equal("3", _shard.KindsOf(Pay("a", 78)));
+        Assert.Null(_shard.Draft.Feature);
+
+        Assert.Equal("3 41", _shard.KindsOf(Pay("b", 1)));
+        Assert.Equal(StoreFeature.RepeatedWarning, _shard.Draft.Feature);
+        Assert.Equal("3", _shard.KindsOf(Pay("c", 1)));
+    }
+
+    [Fact]
+    public void Below_its_format_a_debit_is_accepted_without_a_repeated_warning()
+    {
+        _shard.Have(Hold("r", 1), Make.VoidIt("r")).Draft.MaxFormat = 11;
+
+        Assert.Equal("3", _shard.KindsOf(Pay("a", 1)));
+        Assert.Null(_shard.Draft.Feature);
+    }
+
+    [Fact]
+    public void Several_limits_warn_again_after_one_debit()
+    {
+        _shard.Next(Day).Have(Set(Per(Daily, 100, warn: 80), Per(LimitPeriod.Month, 100, warn: 80)), Hold("r", 90), Make.VoidIt("r"));
+
+        Assert.Equal("3 41 41", _shard.KindsOf(Pay("a", 80)));
     }
 
     [Fact]

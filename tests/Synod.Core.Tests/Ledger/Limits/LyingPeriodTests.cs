@@ -33,6 +33,7 @@ public class LyingPeriodTests
             [Changed(Weekly), Posted(1), Period("ada", Monday) with { IsReset = true }],
             [Passed("t")], [Passed("other"), Posted(1)], [Passed("t"), new TimePassed(Now), Posted(500)],
             [Warned(70)], [Posted(10), Warned(81)], [Posted(10), Warned(80), Warned(80)],
+            [Posted(10), Warned(80), Posted(1) with { Id = Make.Id("u") }, Warned(81)],
         ],
         entries =>
         {
