@@ -29,7 +29,7 @@ internal sealed class WebhookSender(HttpMessageInvoker http, TimeProvider time)
     private static readonly TimeSpan MaxPause = TimeSpan.FromDays(1);
 
     private static readonly WebhookFailure NoUrl = new(
-        "This service lacks the signing key that decrypts the URL. Give the URL again with 'synod webhook change --url'.");
+        "This service is a restored copy, or lacks the signing key that decrypts the URL. Give a URL with 'synod webhook change --url'.");
 
     // By address, so that a late answer of an earlier address does not hold back the current one.
     private readonly ConcurrentDictionary<string, WebhookPace> _paces = new();

@@ -99,12 +99,18 @@ internal static class WebhookSettings
             : null;
 
     /// <summary>Returns the stored form of the current URL of a webhook that the settings define.</summary>
-    public static StoredUrl UrlOf(IReadOnlyList<Setting> settings, string webhook)
+    public static StoredUrl UrlOf(IReadOnlyList<Setting> settings, string webhook, WebhookUrls urls)
     {
         var definition = settings.First(setting => setting.Name == NameOf(webhook));
-        var changed = ReadChanges(definition, settings.FirstOrDefault(setting => setting.Name == ChangesOf(webhook)));
-        return changed?.Stored ?? JsonSerializer.Deserialize<Wanted>(definition.Value, Json)!.Stored;
+        var changes = settings.FirstOrDefault(setting => setting.Name == ChangesOf(webhook));
+        return ReadChanges(definition, changes) is { } changed
+            ? urls.WithoutInherited(changed.Stored, changes!.Position)
+            : urls.WithoutInherited(JsonSerializer.Deserialize<Wanted>(definition.Value, Json)!.Stored, definition.Position);
     }
+
+    /// <summary>True if a webhook was created before store format 12, and so may have a URL that is not encrypted.</summary>
+    public static bool MayHavePlainUrl(IReadOnlyList<Setting> settings) => settings.Any(setting =>
+        IsDefinition(setting.Name) && JsonSerializer.Deserialize<Wanted>(setting.Value, Json)!.Url is not null);
 
     // Returns the settings whose names start with the name of a webhook's defining setting. It makes one pass and allocates no strings,
     // since a ledger may have ten thousand settings.
@@ -119,7 +125,7 @@ internal static class WebhookSettings
             .WithBalances(wanted.Balances, wanted.Crosses is null ? null : BigInteger.Parse(wanted.Crosses, CultureInfo.InvariantCulture));
         var noted = all.FirstOrDefault(other => other.Name == ProgressOf(name));
         var changed = ReadChanges(setting, all.FirstOrDefault(other => other.Name == ChangesOf(name)));
-        var url = urls.Read(name, changed?.Stored ?? wanted.Stored);
+        var url = urls.Read(name, UrlOf(all, name, urls));
         var moves = changed?.Moves ?? 0;
         return new WebhookState(
             new Webhook(name, url, filter, wanted.Receipts), setting.Position, noted?.Position,

@@ -5,7 +5,8 @@ namespace Synod.Runtime;
 /// chain.
 /// </summary>
 /// <param name="cipher">The store's cipher; null to leave encrypted URLs empty.</param>
-internal sealed class WebhookUrls(LedgerName ledger, StoreCipher? cipher)
+/// <param name="copyStart">The result of <see cref="FindCopyStart"/> for the ledger's first shard.</param>
+internal sealed class WebhookUrls(LedgerName ledger, StoreCipher? cipher, ulong copyStart = 0)
 {
     /// <summary>For callers that need only the delivery state of webhooks.</summary>
     public static WebhookUrls Undecrypted { get; } = new(default, null);
@@ -16,6 +17,15 @@ internal sealed class WebhookUrls(LedgerName ledger, StoreCipher? cipher)
     /// <summary>Returns a webhook's URL; empty if it was encrypted under a signing key that this process lacks.</summary>
     public string Read(string webhook, StoredUrl url) =>
         url.Encrypted is { } encrypted ? cipher?.Decrypt(encrypted, ContextOf(webhook)) ?? "" : url.Plain!;
+
+    /// <summary>
+    /// Empties a plain URL that a restored copy has from its original, so that the copy calls none of the original's receivers. An
+    /// encrypted URL needs no such care, since a copy has another signing key.
+    /// </summary>
+    /// <param name="url">The stored URL.</param>
+    /// <param name="position">The position of the entry that stored it.</param>
+    public StoredUrl WithoutInherited(StoredUrl url, ulong position) =>
+        url.Plain is not null && position < copyStart ? url with { Plain = "" } : url;
 
     private string ContextOf(string webhook) => $"webhook {ledger} {webhook}";
 }

@@ -18,8 +18,8 @@ public sealed partial class Webhooks
             var shards = await _find(ledger, cancellationToken);
             while (true)
             {
-                var settings = await shards.Shards[0].SettingsAsync(cancellationToken);
-                var state = WebhookSettings.Find(settings, name, UrlsOf(shards));
+                var (settings, urls) = await ReadSettingsAsync(shards, cancellationToken);
+                var state = WebhookSettings.Find(settings, name, urls);
                 if (state is null || state.Webhook.Url == url)
                 {
                     return state;
@@ -32,7 +32,7 @@ public sealed partial class Webhooks
                     Progress = new WebhookProgress(state.Progress.Next),
                 };
                 await _requireFormat(StoreFeature.EncryptedUrl, cancellationToken);
-                if (await SaveChangesAsync(shards, settings, moved, UrlsOf(shards).Encrypt(moved.Webhook), cancellationToken))
+                if (await SaveChangesAsync(shards, settings, moved, urls.Encrypt(moved.Webhook), cancellationToken))
                 {
                     return moved;
                 }
@@ -49,8 +49,8 @@ public sealed partial class Webhooks
             var shards = await _find(ledger, cancellationToken);
             while (true)
             {
-                var settings = await shards.Shards[0].SettingsAsync(cancellationToken);
-                if (WebhookSettings.Find(settings, name, UrlsOf(shards)) is not { } state)
+                var (settings, urls) = await ReadSettingsAsync(shards, cancellationToken);
+                if (WebhookSettings.Find(settings, name, urls) is not { } state)
                 {
                     return null;
                 }
@@ -70,7 +70,7 @@ public sealed partial class Webhooks
                 var changed = state with { SecretTimes = new([made, .. signing]) };
 
                 // The URL keeps its stored form, so a new secret needs neither a newer store format nor the URL's key.
-                if (await SaveChangesAsync(shards, settings, changed, WebhookSettings.UrlOf(settings, name), cancellationToken))
+                if (await SaveChangesAsync(shards, settings, changed, WebhookSettings.UrlOf(settings, name, urls), cancellationToken))
                 {
                     return new WebhookCreation(changed, WrittenSecretOf(ledger, changed), null);
                 }

@@ -96,7 +96,8 @@ public sealed partial class Webhooks
 
             while (true)
             {
-                var all = await ListAsync(shards, cancellationToken);
+                var (settings, urls) = await ReadSettingsAsync(shards, cancellationToken);
+                var all = WebhookSettings.Read(settings, urls);
                 if (all.FirstOrDefault(known => known.Webhook.Name == webhook.Name) is { } state)
                 {
                     return state.Webhook != webhook
@@ -104,7 +105,7 @@ public sealed partial class Webhooks
                         : new WebhookCreation(state, isNew ? WrittenSecretOf(ledger, state) : null, null);
                 }
 
-                if (ShardStage.In(await shards.Shards[0].SettingsAsync(cancellationToken)).State != LedgerState.Open)
+                if (ShardStage.In(settings).State != LedgerState.Open)
                 {
                     throw new RefusedException(ShardStage.Sealed(ledger));
                 }
@@ -115,7 +116,7 @@ public sealed partial class Webhooks
                 }
 
                 await _requireFormat(StoreFeature.EncryptedUrl, cancellationToken);
-                var text = WebhookSettings.Write(webhook, UrlsOf(shards).Encrypt(webhook), await shards.EndsAsync(cancellationToken));
+                var text = WebhookSettings.Write(webhook, urls.Encrypt(webhook), await shards.EndsAsync(cancellationToken));
                 isNew = await ChangeAsync(shards, WebhookSettings.NameOf(webhook.Name), text, null, cancellationToken) is not null;
             }
         });
@@ -182,19 +183,30 @@ public sealed partial class Webhooks
         ServiceAnswer.OfAsync(async () => await NoteAsync(await _find(ledger, cancellationToken), state, progress, cancellationToken));
 
     private static string ConflictWith(Webhook known) => known.Url.Length == 0
-        ? $"The webhook '{known.Name}' exists, but this service lacks the signing key that decrypts its URL. Change the URL, or delete it."
+        ? $"The webhook '{known.Name}' exists, but this service is a restored copy, or lacks the signing key that decrypts its URL. "
+            + "Change the URL, or delete it."
         : $"The webhook '{known.Name}' exists with other settings.";
 
-    private WebhookUrls UrlsOf(LedgerShards ledger) => new(ledger.Info.Name, _signer.Keys.Cipher);
+    private async ValueTask<(IReadOnlyList<Setting> Settings, WebhookUrls Urls)> ReadSettingsAsync(
+        LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        var first = ledger.Shards[0];
+        var settings = await first.SettingsAsync(cancellationToken);
+        var copyStart = WebhookSettings.MayHavePlainUrl(settings) ? await first.AskAsync(new FindCopyStart(), cancellationToken) : 0;
+        return (settings, new WebhookUrls(ledger.Info.Name, _signer.Keys.Cipher, copyStart));
+    }
 
-    private async ValueTask<IReadOnlyList<WebhookState>> ListAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        [.. WebhookSettings.Read(await ledger.Shards[0].SettingsAsync(cancellationToken), UrlsOf(ledger))
-            .Select(state => WithIdMarks(state, ledger))];
+    private async ValueTask<IReadOnlyList<WebhookState>> ListAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        var (settings, urls) = await ReadSettingsAsync(ledger, cancellationToken);
+        return [.. WebhookSettings.Read(settings, urls).Select(state => WithIdMarks(state, ledger))];
+    }
 
-    private async ValueTask<WebhookState?> FindAsync(LedgerShards ledger, string name, CancellationToken cancellationToken) =>
-        WebhookSettings.Find(await ledger.Shards[0].SettingsAsync(cancellationToken), name, UrlsOf(ledger)) is { } state
-            ? WithIdMarks(state, ledger)
-            : null;
+    private async ValueTask<WebhookState?> FindAsync(LedgerShards ledger, string name, CancellationToken cancellationToken)
+    {
+        var (settings, urls) = await ReadSettingsAsync(ledger, cancellationToken);
+        return WebhookSettings.Find(settings, name, urls) is { } state ? WithIdMarks(state, ledger) : null;
+    }
 
     private static WebhookState WithIdMarks(WebhookState state, LedgerShards ledger) =>
         state with { Failed = new([.. state.Failed.Select(failed => failed with { IdMark = LedgerStamp.Of(ledger.Info).IdMark })]) };
@@ -232,7 +244,7 @@ public sealed partial class Webhooks
 
 /// <summary>The definition of a webhook: a URL to which a ledger's events are posted (docs/guides/webhooks.md).</summary>
 /// <param name="Name">Its name in the ledger.</param>
-/// <param name="Url">The address. It is empty if this service lacks the signing key that decrypts it.</param>
+/// <param name="Url">The address. It is empty in a restored copy, and if this service lacks the signing key that decrypts it.</param>
 /// <param name="Filter">Selects the events to deliver.</param>
 /// <param name="HasReceipts">True if the events of transactions carry their receipts.</param>
 public sealed record Webhook(string Name, string Url, EventFilter Filter, bool HasReceipts)

@@ -20,6 +20,7 @@ public sealed class WebhookUrlTests : IDisposable
     private readonly MemoryStore _store = new();
     private readonly Scratch _scratch = new();
     private readonly Declared _format = new();
+    private int _starts;
 
     public void Dispose()
     {
@@ -76,6 +77,29 @@ public sealed class WebhookUrlTests : IDisposable
         Assert.Equal(11, _format.Value);
     }
 
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "https://old.example")]
+    public async Task A_plain_URL_passes_to_a_replacement_but_not_to_a_copy_even_with_a_new_secret(bool isCopy, string inherited)
+    {
+        const string Old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
+        await using (var original = await StartAsync())
+        {
+            var shard = original.Shards.Single(one => one.Key.Ledger == Bank);
+            await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default);
+        }
+
+        new SigningKeyEditor(_scratch["new.key"]).ReplaceLost([_store.Signer.PublicKey]);
+        using var signer = PemCheckpointSigner.Load(_scratch["new.key"]);
+        await using var restored = await StartAsync(signer, isCopy ? "copy.example" : new Proofs.Timeline(7).PrefixOf(_store.Origin));
+
+        Assert.Equal(inherited, (await restored.Webhooks.FindAsync(Bank, "old", default))!.Webhook.Url);
+        await restored.Webhooks.ChangeSecretAsync(Bank, "old", default);
+        Assert.Equal(inherited, (await restored.Webhooks.ListAsync(Bank, default)).Single().Webhook.Url);
+        await restored.Webhooks.ChangeUrlAsync(Bank, "old", Url, default);
+        Assert.Equal(Url, (await restored.Webhooks.FindAsync(Bank, "old", default))!.Webhook.Url);
+    }
+
     [Fact]
     public async Task URLs_stay_readable_after_two_rotations_that_forget_the_old_keys_and_in_a_backup_of_the_key()
     {
@@ -124,11 +148,13 @@ public sealed class WebhookUrlTests : IDisposable
         return _scratch["saved.key"];
     }
 
-    private async Task<LocalLedgers> StartAsync(int? maxFormat = null)
+    private Task<LocalLedgers> StartAsync(int? maxFormat = null) => StartAsync(_store.Signer, _store.Origin, maxFormat);
+
+    private async Task<LocalLedgers> StartAsync(ICheckpointSigner signer, string origin, int? maxFormat = null)
     {
         var ports = new LocalPorts(
-            [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new SeededEntropy(1), TimeProvider.System,
-            _store.Origin)
+            [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, signer, new SeededEntropy(++_starts), TimeProvider.System,
+            origin)
         {
             Format = _format,
         };

@@ -1,0 +1,23 @@
+using Synod.Proofs;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// Finds the position from which a restored copy has written a chain itself. The entries before it are the original's. The result is 0 in
+/// a store that is no copy.
+/// </summary>
+internal sealed record FindCopyStart : ShardQuestion<ulong>
+{
+    /// <inheritdoc/>
+    public override bool IsUse => false;
+
+    internal override async ValueTask<ulong> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var signers = shard.Read(state => state.Signers);
+        return signers.Zip(signers.Skip(1))
+            .Where(change => !Timeline.AreOfOneShard(change.First.Origin, change.Second.Origin))
+            .Select(change => change.Second.Position)
+            .LastOrDefault();
+    }
+}
