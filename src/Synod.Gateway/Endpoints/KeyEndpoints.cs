@@ -175,12 +175,12 @@ internal static partial class KeyEndpoints
         return new ProblemAnswer(problem with { MissingAcceptors = missing is [] ? null : missing });
     }
 
-    // An erasure may be a legal duty, so it does not wait until the keys can move.
+    // An erasure may be a legal duty, so a store that can never have a key log does not refuse it.
     private static async Task<(bool WasThere, IReadOnlyList<int> Missing)> EraseAsync(AccessControl access, string name, GatewayCall call)
     {
-        if (await access.MoveBeforeForgettingAsync(name, call.Http.RequestAborted) is { } problem)
+        if (!await access.MoveBeforeForgettingAsync(name, call.Http.RequestAborted))
         {
-            LogErasedOutsideLog(LoggerOf(call), problem);
+            LogErasedOutsideLog(LoggerOf(call));
         }
 
         return await access.EraseNameAsync(name, call.Http.RequestAborted);
@@ -247,6 +247,6 @@ internal static partial class KeyEndpoints
     /// <seealso href="docs/operate/runbooks.md#revoked-keys-may-work-again"/>
     [LoggerMessage(
         EventId = 2801, Level = LogLevel.Warning,
-        Message = "A key's name is erased outside the key log, so the import of an older backup would revive that key. {Problem}")]
-    private static partial void LogErasedOutsideLog(ILogger log, string problem);
+        Message = "A key's name is erased in a store without a key log, so the import of an older backup would revive that key.")]
+    private static partial void LogErasedOutsideLog(ILogger log);
 }

@@ -109,24 +109,23 @@ public sealed partial class AccessControl
     /// keys from the key document (one JSON text) to the key log (a chain of all changes). The document would keep no record of the erased
     /// key, so importing an older backup would make that key valid again.
     /// </summary>
-    /// <returns>Why the keys cannot move; null if they have moved, or do not need to.</returns>
+    /// <returns>False if the erasure will leave no record, because the store can never have a key log, as in a read replica.</returns>
+    /// <exception cref="KeyRefusedException">The keys cannot move now, so the erasure must wait.</exception>
     /// <exception cref="StoreException">The keys may or may not have moved.</exception>
-    public async Task<string?> MoveBeforeForgettingAsync(string name, CancellationToken cancellationToken)
+    public async Task<bool> MoveBeforeForgettingAsync(string name, CancellationToken cancellationToken)
     {
-        try
+        if (!(await ReadAsync(cancellationToken)).RevokedAs(name).Any())
         {
-            var keys = await ReadAsync(cancellationToken);
-            if (keys.RevokedAs(name).Any())
-            {
-                await MoveAsync(cancellationToken);
-            }
+            return true;
+        }
 
-            return null;
-        }
-        catch (KeyRefusedException e)
+        if (_log is null)
         {
-            return e.Message;
+            return false;
         }
+
+        await MoveAsync(cancellationToken);
+        return true;
     }
 
     /// <summary>Permanently erases the name of revoked keys, so that the author of their entries can no longer be identified.</summary>
@@ -272,6 +271,33 @@ public sealed partial class AccessControl
 
         await TryLockAsync(store, cancellationToken);
         return made;
+    }
+
+    /// <summary>
+    /// Moves the keys to the key log if the ledgers can work without the primary account. Revocations then work without it too.
+    /// </summary>
+    /// <returns>A warning if the move has failed; otherwise null.</returns>
+    private async Task<string?> LeavePrimaryAccountAsync(CancellationToken cancellationToken)
+    {
+        if (_usesLog || _keys is not { Keys.Count: > 0 } || _store?.Acceptors is not { OutlivesHome: true })
+        {
+            return null;
+        }
+
+        try
+        {
+            await MoveAsync(cancellationToken);
+            return null;
+        }
+        catch (KeyRefusedException)
+        {
+            // The acceptors are changing. The next reload tries again.
+            return null;
+        }
+        catch (StoreException e)
+        {
+            return $"The API keys cannot move to the key log, so none can be revoked while the primary account is down. {e.Message}";
+        }
     }
 
     private static KeyRefusedException NeedsLog() => new(

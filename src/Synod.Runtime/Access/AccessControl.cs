@@ -155,11 +155,12 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             {
                 await SharedTimer.NextAsync(IsStale ? UntilOpen : _store?.Patience ?? UntilOpen, clock, stop);
                 await RefreshAsync(stop);
-                _trouble = harm = _ignoredKeysWarning;
                 if (usedLog && !_usesLog && _keys is { Keys.Count: > 0 })
                 {
                     LogKeyLogAbandoned(log);
                 }
+
+                _trouble = harm = _ignoredKeysWarning ?? await LeavePrimaryAccountAsync(stop);
             }
             catch (OperationCanceledException)
             {

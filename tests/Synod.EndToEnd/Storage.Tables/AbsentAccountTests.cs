@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
 using Synod.Hosting;
@@ -131,6 +132,27 @@ public sealed class AbsentAccountTests : IDisposable
         await other.RefreshAsync(default);
         Assert.False(other.Admits(key.Hash));
         await Assert.ThrowsAsync<StoreException>(() => access.ForgetAsync("shop", default));
+    }
+
+    [Fact]
+    public async Task A_serving_process_moves_the_keys_so_that_they_can_be_revoked_without_the_home()
+    {
+        using var stop = new CancellationTokenSource();
+        var access = await OpenKeysAsync();
+        await access.CreateAsync("shop", May, default);
+
+        var refreshing = access.KeepRefreshingAsync(_clock, NullLogger.Instance, stop.Token);
+        await Eventually.TrueAsync(async () =>
+        {
+            _clock.Advance(access.Store!.Patience);
+            return AccessKeys.IsMarker(await access.Store.ReadAsync(default));
+        });
+        await access.RefreshAsync(default);
+        await stop.CancelAsync();
+        await refreshing;
+        _home.Refuses = true;
+
+        Assert.True(await access.RevokeAsync("shop", default));
     }
 
     [Fact]

@@ -230,20 +230,32 @@ public sealed class KeyLogTests
     }
 
     [Fact]
-    public async Task An_erasure_moves_the_keys_first_and_says_why_it_cannot()
+    public async Task An_erasure_moves_the_keys_first()
     {
         var rig = new Rig();
         var access = await rig.OpenAsync();
         await access.CreateAsync("ann", May, default);
-        Assert.Null(await access.MoveBeforeForgettingAsync("ann", default));
+        Assert.True(await access.MoveBeforeForgettingAsync("ann", default));
         await access.RevokeAsync("ann", default);
-
-        var problem = await (await rig.OpenAsync(mayMoveKeys: false)).MoveBeforeForgettingAsync("ann", default);
-
-        Assert.Contains("need the key log", problem, StringComparison.Ordinal);
         Assert.False(AccessKeys.IsMarker(rig.Text));
-        Assert.Null(await access.MoveBeforeForgettingAsync("ann", default));
+
+        Assert.True(await access.MoveBeforeForgettingAsync("ann", default));
+
         Assert.True(AccessKeys.IsMarker(rig.Text));
+    }
+
+    [Fact]
+    public async Task An_erasure_is_refused_while_the_keys_cannot_move()
+    {
+        await using var store = new ChangingStore(3);
+        var access = await new Rig { Acceptors = store.Open() }.OpenAsync();
+        await access.CreateAsync("ann", May, default);
+        await access.RevokeAsync("ann", default);
+        await store.RequestChangeAsync([1], added: 1);
+
+        var refusal = await Assert.ThrowsAsync<KeyRefusedException>(() => access.MoveBeforeForgettingAsync("ann", default));
+
+        Assert.Contains("Try again after it", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
