@@ -109,7 +109,7 @@ resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
         {
           name: 'backup'
           image: image
-          args: ['backup', ...storeArgs, '--service-id', serviceId, ...placeArgs, '--with-access']
+          args: ['backup', ...storeArgs, '--service-id', serviceId, ...placeArgs]
           env: [{ name: 'AZURE_CLIENT_ID', value: backupIdentity.properties.clientId }]
           resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
         }

@@ -16,7 +16,7 @@ echo "== The bank has 100.00. Its operator makes a second store, with the same h
 synod account open vault --asset USD/2 --normal-side debit > /dev/null
 for account in reserve ada bob; do synod account open "$account" --asset USD/2 > /dev/null; done
 synod transfer --id deposit --debit vault --credit reserve --amount 100.00 > /dev/null
-synod backup --data service -o backup > /dev/null
+synod backup --data service -o backup --key-kept-elsewhere > /dev/null
 synod restore backup --replace --nothing-lost --key service/signing.key --data fork > /dev/null
 
 # The fork asks the same witnesses, but hands out its receipts with whatever cosignatures it has.

@@ -22,7 +22,7 @@ public sealed class SetbackTests : IDisposable
         await using (var old = await TheirSilo.WithLedgerAsync(_scratch.Data))
         {
             await Bank.OpenAsync(old.Grains, shards: 2);
-            await CliRun.Of($"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+            await CliRun.Of($"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
             await CliRun.Of(
                 $"restore {_scratch["backup"]} --replace --after-loss --data {_scratch["again"]} --key {_scratch["data/signing.key"]}");
             await Bank.SubmitAsync(old.Grains, Bank.Pay("lost"));

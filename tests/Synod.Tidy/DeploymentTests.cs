@@ -147,9 +147,6 @@ public class DeploymentTests
     }
 
     [Fact]
-    public void The_backup_job_saves_the_api_keys() => Assert.Matches(@"args: \['backup', .*'--with-access'", Repository.Read(Jobs));
-
-    [Fact]
     public void The_backup_job_is_tried_twice() =>
         Assert.Equal(["1"], Find(Repository.Read(Jobs), @"replicaTimeout: backupTimeout\n[^}]*?replicaRetryLimit: (\d+)"));
 

@@ -1,3 +1,4 @@
+using Synod.Proofs;
 using Synod.Runtime;
 
 namespace Synod.Cli;
@@ -14,9 +15,15 @@ internal static class FolderErasure
     {
         await using var held = FolderObjectStore.TryLock(folder.Root)
             ?? throw new CliException(ExitCode.Unavailable, $"Another backup is writing to '{folder.Root}'.");
+        if (!await IsOriginalAsync(folder, store, cancel))
+        {
+            return;
+        }
+
         foreach (var shard in folder.Shards)
         {
-            if (await ReadLaterErasuresAsync(folder, store, shard, cancel) is { IsEmpty: false } erased)
+            var erased = new RecordedErasures();
+            if (await ReadLaterBlocksAsync(folder, store, shard, erased.Add, cancel) && !erased.IsEmpty)
             {
                 Erase(folder, folder.BlocksOf(shard), erased);
                 Erase(folder, folder.InDoubtOf(shard), erased);
@@ -26,29 +33,43 @@ internal static class FolderErasure
         folder.Clean();
     }
 
-    /// <returns>Null if the store's chain does not continue the backup's.</returns>
-    private static async Task<RecordedErasures?> ReadLaterErasuresAsync(
-        BackupFolder folder, AuditedStore store, ShardKey shard, CancellationToken cancel)
+    // A test copy continues the same chains, but names its own origin at its first start.
+    private static async Task<bool> IsOriginalAsync(BackupFolder folder, AuditedStore store, CancellationToken cancel)
+    {
+        var changes = new List<SignerChanged>();
+        if (!await ReadLaterBlocksAsync(folder, store, ShardKey.Directory, AddChanges, cancel))
+        {
+            return false;
+        }
+
+        var origin = folder.Replay(ShardKey.Directory).Origin;
+        return changes.TrueForAll(change => Timeline.AreOfOneShard(change.Origin, origin));
+
+        void AddChanges(Block block) => changes.AddRange(block.Entries.OfType<SignerChanged>());
+    }
+
+    /// <returns>False if the store's chain does not continue the backup's.</returns>
+    private static async Task<bool> ReadLaterBlocksAsync(
+        BackupFolder folder, AuditedStore store, ShardKey shard, Action<Block> take, CancellationToken cancel)
     {
         if (BlockCodec.FindHeader(folder.Read(shard).LastOrDefault(block => !block.IsInDoubt).Bytes.Span) is not { } last)
         {
-            return null;
+            return false;
         }
 
         var chain = new ChosenChain(store, shard, _ => { }, _ => { }, cancel);
         await using var blocks = chain.ReadAsync(last.Height, last.Hash()).GetAsyncEnumerator(cancel);
         if (!await blocks.MoveNextAsync() || BlockCodec.FindHeader(blocks.Current.Bytes.Span)?.Hash() != last.Hash())
         {
-            return null;
+            return false;
         }
 
-        var erased = new RecordedErasures();
         while (await blocks.MoveNextAsync() && !blocks.Current.IsInDoubt)
         {
-            erased.Add(BlockCodec.Decode(blocks.Current.Bytes));
+            take(BlockCodec.Decode(blocks.Current.Bytes));
         }
 
-        return erased;
+        return true;
     }
 
     private static void Erase(BackupFolder folder, string path, RecordedErasures erased)

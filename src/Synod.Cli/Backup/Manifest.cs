@@ -45,6 +45,13 @@ internal sealed record Manifest(
     /// <summary>Whether the store has ever required API keys; null if the last run did not find out. Only false restores it open.</summary>
     public bool? HadKeys { get; init; }
 
+    /// <summary>True if <see cref="Access"/> has a read replica's own keys, and not the service's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AccessIsOfReplica { get; init; }
+
+    /// <summary>The id of the signing key that the operator has declared to keep elsewhere; null for none.</summary>
+    public string? KeyKeptElsewhere { get; init; }
+
     /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
     internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
         ? $"The backup's API keys date from {Timestamp.From(renewed)}, because later runs could not save them. "

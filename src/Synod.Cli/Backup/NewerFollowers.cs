@@ -6,8 +6,8 @@ namespace Synod.Cli;
 
 /// <summary>Asks the read replicas that a backup has noted whether they have later blocks.</summary>
 /// <param name="backup">The backup, audited.</param>
-/// <param name="signer">The key that signs its list of ledgers.</param>
-internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer, TimeProvider clock)
+/// <param name="signer">The key that signs its list of ledgers; null if it is lost. Replicas then give no proofs.</param>
+internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner? signer, TimeProvider clock)
 {
     /// <summary>The probe of a command, which asks only once and has more time than a start.</summary>
     public static HttpFollowerProbe Probe { get; } = new(Timeouts.CommandFollowerProbe);
@@ -30,6 +30,11 @@ internal sealed class NewerFollowers(RestoreRun backup, ICheckpointSigner signer
         // Any reader can name an address. It gets proofs only for ledgers that this reader may read, and for the list's checkpoint.
         foreach (var ledger in ledgers.Prepend(LedgerName.Directory))
         {
+            if (signer is null)
+            {
+                break;
+            }
+
             var proof = await KeyProof.SignAsync(signer, ledger, clock.GetUtcNow(), cancellationToken);
             if (await Probe.GetAsync($"{address}{KeyProof.Path}{ledger}?proof={proof}", cancellationToken) is not { } answer)
             {

@@ -331,15 +331,14 @@ internal sealed class OriginalKey : IDisposable
     /// <exception cref="KeyFileException">It cannot be read, or is not the one that signs the ledgers.</exception>
     public static OriginalKey Open(RestoreRun run, string? file, string? passphrase)
     {
-        var key = new OriginalKey(
-            file ?? System.IO.Path.Combine(System.IO.Path.GetTempPath(), $"synod-{Guid.NewGuid():N}.key"), isScratch: file is null);
+        var key = At(file);
         try
         {
             if (passphrase is not null)
             {
                 var saved = File.Exists(run.KeyFile)
                     ? run.KeyFile
-                    : throw new KeyFileException("The backup has no signing key. Pass your own copy with --key.");
+                    : throw new KeyFileException("The backup has no signing key. Pass your copy with --key, or --lost if it is gone.");
                 EncryptedSigningKey.Decrypt(saved, ReadPassphrase(passphrase), key.Path);
             }
 
@@ -353,6 +352,30 @@ internal sealed class OriginalKey : IDisposable
             key.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Opens the key that takes the place of a lost one.</summary>
+    /// <param name="run">The backup.</param>
+    /// <param name="file">The new key's file, made if it is missing; null for one that lasts as long as this object.</param>
+    /// <exception cref="KeyFileException">It cannot be read or written.</exception>
+    public static OriginalKey ReplaceLost(RestoreRun run, string? file)
+    {
+        var key = At(file);
+        var editor = new SigningKeyEditor(key.Path);
+        if (!File.Exists(key.Path))
+        {
+            editor.ReplaceLost(run.Keys);
+            return key;
+        }
+
+        var id = editor.List()[0].Id;
+        if (run.Keys.Any(named => $"{VerifierKey.For(LedgerName.Directory.Value, named).KeyId:x8}" == id))
+        {
+            throw new KeyFileException($"The key {id} in '{file}' has signed these ledgers before. With --lost, give --key a new file.");
+        }
+
+        editor.Know(run.Keys);
+        return key;
     }
 
     /// <summary>The passphrase in a file, without the end of its line.</summary>
@@ -370,4 +393,7 @@ internal sealed class OriginalKey : IDisposable
             File.Delete(Path);
         }
     }
+
+    private static OriginalKey At(string? file) =>
+        new(file ?? System.IO.Path.Combine(System.IO.Path.GetTempPath(), $"synod-{Guid.NewGuid():N}.key"), isScratch: file is null);
 }

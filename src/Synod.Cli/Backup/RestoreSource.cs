@@ -42,6 +42,9 @@ internal sealed class RestoreSource : IDisposable
 
     public RestoredLock Lock { get; }
 
+    /// <summary>The files with the encrypted keys of consortium members.</summary>
+    public IReadOnlyList<string> MemberKeys { get; private set; } = [];
+
     /// <summary>True if the chains are not those of one complete run.</summary>
     public bool IsPartial => Segments is { Commit.Partial: true } or { HasLoss: true };
 
@@ -77,6 +80,11 @@ internal sealed class RestoreSource : IDisposable
         if (place.Read(SigningKeyFile.Name) is var (key, _))
         {
             File.WriteAllBytes(Path.Combine(Folder.Root, SigningKeyFile.Name), key);
+        }
+
+        if (listed.Any(ledger => ledger is { Additions.Members: not null }))
+        {
+            MemberKeys = SavedMemberKeys.Download(place, Folder.Root);
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class RestoredLock
         var firstKey = AccessKeys.AcceptsFirstKey(_document)
             ? ", or start the service with --first-key."
             : ". The store ignores --first-key, because the original may have revoked that key.";
-        var import = _backup?.Access is null ? "" : " Then run 'synod key import' to add the backup's keys.";
+        var import = _backup is { Access: not null, HadKeys: not false } ? " Then run 'synod key import' to add the backup's keys." : "";
         return $"{state} {create}{firstKey}{import}";
     }
 

@@ -6,12 +6,14 @@ namespace Synod.Cli;
 
 /// <summary>The callers' keys in a segmented backup: their hashes and their history, in one object.</summary>
 /// <param name="store">The keys to save.</param>
-/// <param name="isAsked">True to save them in a backup that has none yet. One that has them is always renewed, for erasures.</param>
 /// <param name="clock">The clock for timeouts.</param>
-internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider clock)
+internal sealed class SavedKeys(IAccessStore store, TimeProvider clock)
 {
-    /// <summary>Why the keys were not saved; null if they were, or need not be.</summary>
+    /// <summary>Why the keys were not saved; null if they were.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>True if the store is a read replica, which has none of its source's keys.</summary>
+    public bool AreOfReplica { get; init; }
 
     /// <summary>True for a read replica whose own lack of keys says nothing about its source.</summary>
     public bool MayHaveLockedSource { get; init; }
@@ -56,7 +58,7 @@ internal sealed class SavedKeys(IAccessStore store, bool isAsked, TimeProvider c
     /// <summary>Uploads the keys if they differ from the listed ones, and returns the object that the next commit lists.</summary>
     public async Task<ListedObject?> RenewAsync(SegmentWriter writer, ListedObject? listed, CancellationToken cancel)
     {
-        if ((listed is null && !isAsked) || await TryReadStoreAsync(cancel) is not { } keys)
+        if (await TryReadStoreAsync(cancel) is not { } keys)
         {
             return listed;
         }

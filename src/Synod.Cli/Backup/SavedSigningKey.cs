@@ -8,7 +8,14 @@ namespace Synod.Cli;
 /// <param name="source">The key's file and the passphrase; null to only check the saved key.</param>
 internal sealed class SavedSigningKey(IObjectStore place, (string File, string Passphrase)? source)
 {
-    /// <summary>Why the backup's key cannot restore its ledgers; null if it can, or if no key is wanted.</summary>
+    /// <summary>The end of a sentence that says how to keep a key from being lost.</summary>
+    public const string HowToKeep = "add --with-key FILE to save it under the passphrase in FILE. "
+        + "If you have a copy of the key in a safe place, add --key-kept-elsewhere instead.";
+
+    /// <summary>The store, if a key that would be lost with it must be in the backup; otherwise null.</summary>
+    public StoreLocation? Store { get; init; }
+
+    /// <summary>Why the backup cannot replace the service without the store's key; null if it can, or if that key is elsewhere.</summary>
     public string? Failure { get; private set; }
 
     /// <summary>Why the given key was not saved, although the backup has one that signs; otherwise null.</summary>
@@ -35,7 +42,8 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
 
     /// <summary>Returns the text to save, with the tag of the object that it replaces; null to leave the place as it is.</summary>
     /// <param name="signer">The id of the key that signs the list of ledgers.</param>
-    public (string Text, string? Tag)? Renew(string? signer)
+    /// <param name="isKeptElsewhere">True if the operator has declared that a copy of this key is in another place.</param>
+    public (string Text, string? Tag)? Renew(string? signer, bool isKeptElsewhere)
     {
         // The saved key is read first, so that no older key replaces a newer one.
         var found = place.Read(SigningKeyFile.Name);
@@ -45,7 +53,9 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
         Warning = null;
         if (source is not var (file, passphrase))
         {
-            Failure = signs == false ? $"Its {SigningKeyFile.Name} is damaged or lacks the key {signer}. Renew it with --with-key." : null;
+            Failure = signs == false ? $"Its {SigningKeyFile.Name} is damaged or lacks the key {signer}. Renew it with --with-key."
+                : saved is null && !isKeptElsewhere ? FindRisk(signer)
+                : null;
         }
         else if (new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == signer))
         {
@@ -55,7 +65,6 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
         }
         else if (signs == true)
         {
-            // A restored copy has the original's chains until its first start, but its own key.
             Warning = $"'{file}' does not sign these ledgers, so the signing key in the backup was not replaced.";
         }
         else
@@ -64,5 +73,18 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
         }
 
         return null;
+    }
+
+    private string? FindRisk(string? signer)
+    {
+        if (Store is { IsReplica: true })
+        {
+            return $"A read replica lacks the service's key {signer}, and the service's API keys too. "
+                + $"Name a copy of that key with --key, and {HowToKeep}";
+        }
+
+        return Store?.HoldsSigningKey(signer) == true
+            ? $"The key {signer} is in the data directory, and would be lost with it. Run the backup again, and {HowToKeep}"
+            : null;
     }
 }

@@ -72,7 +72,7 @@ internal sealed partial class SegmentWriter
 
         // Former signing keys may be under a passphrase that was given up. The id "null" of an S3 version can pass to a later one.
         string[] replaced = SigningKey is { IsSaved: true } ? [Manifest.Name, SigningKeyFile.Name] : [Manifest.Name];
-        var superseded = replaced.SelectMany(name => Place.List(name).Where(one => one.Name == name))
+        var superseded = replaced.Concat(MemberKeys?.Saved ?? []).SelectMany(name => Place.List(name).Where(one => one.Name == name))
             .Where(one => one is { IsCurrent: false, Id: not "null" });
         return new SweepResult(Delete(superseded) ?? failure, notErased);
     }

@@ -57,8 +57,17 @@ internal sealed partial class SegmentWriter : IBackupTarget
     /// <summary>A manifest with more chains is split into pages.</summary>
     public int PageChains { get; init; } = 1_024;
 
-    /// <summary>Saves the signing key; null to leave it as it is.</summary>
+    /// <summary>Saves the signing key; null to leave it and the members' keys as they are.</summary>
     public SavedSigningKey? SigningKey { get; init; }
+
+    /// <summary>Saves the keys of consortium members; null to leave them as they are.</summary>
+    public SavedMemberKeys? MemberKeys { get; init; }
+
+    /// <summary>True if the operator declares that the signing key and the members' keys have copies in another place.</summary>
+    public bool AreKeysKeptElsewhere { get; init; }
+
+    /// <summary>The prefix of the origins under which the store signs; null to go by its chains alone.</summary>
+    public string? StoreOrigin { get; init; }
 
     /// <summary>Saves the callers' keys; null to leave them as they are.</summary>
     public SavedKeys? Keys { get; init; }
@@ -95,6 +104,10 @@ internal sealed partial class SegmentWriter : IBackupTarget
             var renewed = Keys.Failure is null ? began.ToDateTimeOffset() : _manifest.AccessRenewed ?? _manifest.Completed;
             var hadKeys = _manifest.HadKeys ?? await Keys.ReadHadKeysAsync(cancel);
             _manifest = _manifest with { Access = access, AccessRenewed = access is null ? null : renewed, HadKeys = hadKeys };
+            if (Keys.Failure is null)
+            {
+                _manifest = _manifest with { AccessIsOfReplica = Keys.AreOfReplica };
+            }
         }
 
         _manifest = _manifest with { Rescued = _manifest.Rescued || run.LacksMajority, Sleeps = _manifest.Sleeps || scope.UsesHeads };
@@ -165,14 +178,18 @@ internal sealed partial class SegmentWriter : IBackupTarget
     }
 
     /// <summary>Binds the place to an origin. A restored copy has the same first blocks, and must not continue this backup.</summary>
-    public void RequireOrigin(string origin)
+    /// <param name="recorded">The origin that the list of ledgers names.</param>
+    public void RequireOrigin(string recorded)
     {
+        // Until its first start, a copy's chains still name the original's origin.
+        var own = StoreOrigin is null ? recorded : $"{StoreOrigin}/{ShardKey.Directory}";
+        var origin = Timeline.AreOfOneShard(own, recorded) ? recorded : own;
         if (_manifest.Origin is not null && _manifest.Origin != origin)
         {
             throw new CliException(
                 ExitCode.Refused,
                 $"'{Place.Location}' has the backup of another origin or timeline. "
-                + "Back up to a new location. Erasures no longer reach the old backup.");
+                + "Back up to a new location. If this store has replaced that one, erasures no longer reach the old backup.");
         }
 
         _manifest = _manifest with { Origin = origin };
@@ -240,10 +257,10 @@ internal sealed partial class SegmentWriter : IBackupTarget
     /// <param name="completed">When the run began; null if it is incomplete.</param>
     private SweepResult Commit(Timestamp? completed)
     {
-        // Saved after the blocks, so that it has every key that they name.
-        if (SigningKey?.Renew(_run!.SignerId) is var (key, tag))
+        // Saved after the blocks, so that they have every key that the blocks name.
+        if (SigningKey is not null)
         {
-            Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
+            SaveSigningKeys(SigningKey, _run!.SignerId);
         }
 
         ListedChain[] chains = [.. _chains.Values];
@@ -264,6 +281,26 @@ internal sealed partial class SegmentWriter : IBackupTarget
         _committedAt = _clock.GetTimestamp();
         _uncommittedBytes = 0;
         return result;
+    }
+
+    // The declaration holds for one signing key, since the operator's copy lacks the next one.
+    private void SaveSigningKeys(SavedSigningKey signingKey, string? signer)
+    {
+        if (AreKeysKeptElsewhere)
+        {
+            _manifest = _manifest with { KeyKeptElsewhere = signer };
+        }
+
+        var areKeptElsewhere = _manifest.KeyKeptElsewhere == signer;
+        if (signingKey.Renew(signer, areKeptElsewhere) is var (key, tag))
+        {
+            Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
+        }
+
+        foreach (var member in MemberKeys?.Renew(areKeptElsewhere) ?? [])
+        {
+            Write(member.Name, Encoding.UTF8.GetBytes(member.Text), member.Tag);
+        }
     }
 
     private void Replace(Manifest manifest)

@@ -20,7 +20,13 @@ internal sealed class BackupCommand
         "-o", "PLACE", $"Required. The backup: {ObjectStoreOptions.Forms}. Only new blocks are copied.", ObjectStoreOptions.Parse);
 
     private readonly Option<string> _withKey = Parsed.Option(
-        "--with-key", "FILE", "Copy the signing key too, encrypted with the passphrase in this file.", Parsed.Path);
+        "--with-key", "FILE", "Save the signing key and members' keys, encrypted with the passphrase in this file.", Parsed.Path);
+
+    private readonly Option<bool> _keyKeptElsewhere = new("--key-kept-elsewhere")
+    {
+        Description = "Declare that you keep copies of those keys in another place. This holds until the signing key changes. "
+            + "If the key is in the data directory and the backup has neither it nor this declaration, the command exits with 4.",
+    };
 
     private readonly Option<string> _key = Parsed.Option(
         "--key", "FILE", "With --with-key: the signing key file, if it is not in the data directory.", Parsed.Path);
@@ -28,19 +34,15 @@ internal sealed class BackupCommand
     private readonly Option<TimeSpan?> _every = Parsed.Option<TimeSpan?>(
         "--every", "INTERVAL", "Repeat until stopped, with this pause between runs: 30s, 1m or 6h.", text => ParseInterval(text));
 
-    // Every backup has segments, so the option is accepted without effect.
+    // Every backup has segments and the API keys, so these options are accepted without effect.
     private readonly Option<bool> _segments = new("--segments") { Hidden = true };
-
-    private readonly Option<bool> _withAccess = new("--with-access")
-    {
-        Description = "Save the API keys too, as hashes with their history. Later runs keep them up to date.",
-    };
+    private readonly Option<bool> _withAccess = new("--with-access") { Hidden = true };
 
     public Command Build(CommonOptions options) => new Command(
-        "backup", "Back up all ledgers of a store to a folder or a bucket, and audit the new blocks. Servers may keep running.")
+        "backup", "Back up a store's ledgers and API keys to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
         _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _segments, _every,
-        _withKey, _key, _withAccess, VerifyBackupCommand.Build(options),
+        _withKey, _key, _keyKeptElsewhere, _withAccess, VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage(
@@ -103,6 +105,19 @@ internal sealed class BackupCommand
         return warnings.Length == 0 ? ExitCode.Ok : ExitCode.Unavailable;
     }
 
+    private static void WarnOfLosses(CommandSession session, StoreReader reader, BackupRun run)
+    {
+        foreach (var lost in reader.Store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>().Concat(reader.Losses))
+        {
+            session.Output.Note(lost);
+        }
+
+        foreach (var damage in run.Scope.Damage)
+        {
+            session.Output.Note($"Warning: {damage} This run has checked every ledger instead.");
+        }
+    }
+
     private StoreLocation Locate(CommandSession session)
     {
         const string Usage = "Give the store to back up: either --data for a directory, or --store for a database.";
@@ -135,30 +150,28 @@ internal sealed class BackupCommand
         var store = reader.Store;
         await RefuseWithoutSegmentsAsync(session, place, store);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-        var key = new SavedSigningKey(place, session.Get(_withKey) is { } passphrase
-            ? (session.Get(_key) ?? location.SigningKeyPath!, OriginalKey.ReadPassphrase(passphrase))
-            : null);
-        var keys = new SavedKeys(reader.Keys, session.Get(_withAccess), session.Host.Clock)
+        var passphrase = session.Get(_withKey) is { } file ? OriginalKey.ReadPassphrase(file) : null;
+        var key = new SavedSigningKey(place, passphrase is null ? null : (session.Get(_key) ?? location.SigningKeyPath!, passphrase))
         {
+            Store = location,
+        };
+        var members = new SavedMemberKeys(place, location.MemberKeyPaths, passphrase);
+        var keys = new SavedKeys(reader.Keys, session.Host.Clock)
+        {
+            AreOfReplica = location.IsReplica,
             MayHaveLockedSource = location.MayHaveLockedSource,
         };
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, progress => new SegmentWriter(place, session.Host.Clock)
         {
             SigningKey = key,
+            MemberKeys = members,
+            AreKeysKeptElsewhere = session.Get(_keyKeptElsewhere),
+            StoreOrigin = reader.Origin,
             Keys = keys,
             Losses = reader.Losses,
             Progress = progress,
         }.BackUpAsync(store, began, session.Cancel));
-        foreach (var lost in store.Acceptors.Select(acceptor => acceptor.Lost).OfType<string>().Concat(reader.Losses))
-        {
-            session.Output.Note(lost);
-        }
-
-        foreach (var damage in run.Scope.Damage)
-        {
-            session.Output.Note($"Warning: {damage} This run has checked every ledger instead.");
-        }
-
+        WarnOfLosses(session, reader, run);
         if (run.Faults.Count > 0)
         {
             // A continuous backup outlasts an outage of the acceptors, and faults that concern only some ledgers.
@@ -176,7 +189,12 @@ internal sealed class BackupCommand
             session.Output.Note("Warning: " + warning);
         }
 
-        string[] missing = [.. Lacks("the signing key", key.Failure), .. Lacks("the current API keys", keys.Failure)];
+        string[] missing =
+        [
+            .. Lacks("the signing key", key.Failure),
+            .. Lacks("a member's key", members.Failure),
+            .. Lacks("the current API keys", keys.Failure),
+        ];
         return await ReportAsync(session, reader.BackupNote, began, run.Report, swept, missing);
 
         string[] Lacks(string part, string? why) =>

@@ -39,7 +39,7 @@ internal static class ConsortiumCommands
             session.CheckOwner(path);
             var newest = file.Keys.All.Last().PublicKey;
             var report = new MemberLineReport(path, MemberList.LineOf(session.Get(name), session.Get(address), newest.Span));
-            session.Output.Note($"Your key is in {path}. Keep a copy of that file in a safe place: backups do not have it.");
+            session.Output.Note($"Your key is in {path}. Keep a copy in a safe place, or back up with --with-key.");
             session.Output.Result(report, CliJson.Default.MemberLineReport, _ => session.Host.Out.Write(report.Line + "\n"));
             return Task.FromResult(ExitCode.Ok);
         });

@@ -13,8 +13,7 @@ internal static class KeyImportCommand
 
     public static Command Build(CommonOptions options)
     {
-        var from = Parsed.Argument(
-            "PLACE", $"A backup that was made with --with-access: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
+        var from = Parsed.Argument("PLACE", $"The backup: {ObjectStoreOptions.Forms}.", ObjectStoreOptions.Parse);
         var accept = new Option<bool>("--accept-revocations-lost")
         {
             Description = "Required. Accept that keys which were revoked after the backup work again.",
@@ -33,7 +32,7 @@ internal static class KeyImportCommand
 
             using var place = places.Open(session, session.Get(from));
             var keys = (SegmentWriter.IsSegmented(place) ? SavedKeys.Read(place) : null)
-                ?? throw CliException.Usage($"'{place.Location}' has no API keys. A backup saves them with --with-access.");
+                ?? throw CliException.Usage($"'{place.Location}' has no API keys. Name a later backup, or create new keys.");
             if (Manifest.Read(place)?.Manifest.StaleAccess is { } stale)
             {
                 session.Output.Note("Warning: " + stale);

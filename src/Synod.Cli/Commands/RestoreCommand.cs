@@ -25,11 +25,7 @@ internal static class RestoreCommand
         var tables = new TablesOption();
         var acceptors = Parsed.Count(
             "--acceptors", "The number of acceptors: 1, 3, 5 or 7.", StoreOptions.DefaultAcceptors, StoreOptions.MaxAcceptors);
-        var key = Parsed.Option(
-            "--key", "FILE", "The signing key file: the original service's with --replace, the new store's with --store.", Parsed.Path);
-        var withKey = Parsed.Option(
-            "--with-key", "FILE",
-            "With --replace: use the signing key in the backup, decrypted with the passphrase in this file.", Parsed.Path);
+        var keys = new RestoreKeyOptions();
         var replace = new Option<bool>("--replace")
         {
             Description = "Take over the origin and signing key of the original service, which must never serve again. "
@@ -39,7 +35,7 @@ internal static class RestoreCommand
             "Give the new store at most this format, and refuse a backup that needs more: 11 for version 1.10. Default: the newest.");
         var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes, or a database.")
         {
-            data, tables.Stores, tables.ServiceId, acceptors, key, withKey, replace, maxFormat,
+            data, tables.Stores, tables.ServiceId, acceptors, keys.File, keys.Passphrase, keys.Lost, replace, maxFormat,
         };
         var scope = new RestoreScope();
         scope.AddTo(command);
@@ -50,8 +46,7 @@ internal static class RestoreCommand
         return command.Does(options, async session =>
         {
             var path = session.Get(data);
-            var keyFile = session.Get(key);
-            var passphrase = session.Get(withKey);
+            var keyFile = session.Get(keys.File);
             var count = session.Get(acceptors);
             var max = session.Get(maxFormat);
             RequireOneTarget(session, tables, path);
@@ -62,24 +57,20 @@ internal static class RestoreCommand
             }
 
             var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
-            if (machine is null
-                && ProblemOf(session.Get(replace), path is not null, keyFile is not null, passphrase is not null) is { } fault)
-            {
-                throw CliException.Usage(fault);
-            }
-
+            keys.Check(session, session.Get(replace), isDirectory: path is not null, isOnNodes: machine is not null);
             using var source = scope.Open(session, session.Get(replace), setback);
             using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
             RequireFormat(run, max);
             run.FindUnrecordedErasures(audit.Session, session.Output.Note);
-            using var original = session.Get(replace) ? OriginalKey.Open(run, keyFile, passphrase) : null;
+            using var original = session.Get(replace) ? keys.Open(session, run) : null;
             var begun = original is null ? null : await DecideAsync(session, setback, audit, original);
             var written = machine is not null ? await ToMachineAsync(run, source.Lock, machine with { MaxFormat = max }, begun, session)
                 : path is not null
                     ? await ToDirectoryAsync(run, source.Lock, StoreFormats.OfNewStore(max), path, count, original, begun, session)
                 : await ToTablesAsync(run, source.Lock, max, tables.Require(session), count, keyFile!, original, begun, session);
+            keys.Finish(session, source, session.Get(replace), machine is null ? path : null);
             var store = session.Has(data) ? "--data DIR" : "--store CONNECTION";
             WriteNotes(session, begun, source.Lock.Describe(store, isOnNodes: machine is not null), audit.Session.Damage);
             new BackupReport(audit.Session.Verdicts.Count, audit.Entries, written, run.InDoubt) { Ends = ends }.Print(session);
@@ -122,7 +113,7 @@ internal static class RestoreCommand
         if (run.Followers.Count > 0)
         {
             using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
-            var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)!.Value.Signer!;
+            var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)?.Signer;
             foreach (var (text, isProved) in await new NewerFollowers(run, signer, session.Host.Clock).FindAsync(session.Cancel))
             {
                 if (isProved)
@@ -163,14 +154,6 @@ internal static class RestoreCommand
             : throw CliException.Usage(
                 "--machines needs --replace, --data, and --key with the original signing key. Omit --acceptors: each node has one.");
     }
-
-    private static string? ProblemOf(bool isReplacement, bool isDirectory, bool hasKey, bool hasPassphrase) =>
-        !isReplacement && (hasPassphrase || (hasKey && isDirectory))
-            ? "The original signing key is used only with --replace. Without it, the restore makes an independent copy with a new key."
-        : isReplacement && isDirectory && hasKey == hasPassphrase
-            ? "--replace needs the original's signing key: --key FILE, or --with-key if the backup has it."
-        : !isDirectory && !hasKey ? "--store needs --key FILE, the signing key that the servers will read."
-        : null;
 
     private static async Task<long> ToDirectoryAsync(
         RestoreRun run, RestoredLock access, int format, string path, int acceptors, OriginalKey? original, Timeline? begun,

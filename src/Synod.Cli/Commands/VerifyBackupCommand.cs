@@ -1,4 +1,5 @@
 using Synod.Hosting;
+using Synod.Runtime;
 
 namespace Synod.Cli;
 
@@ -12,7 +13,7 @@ internal static class VerifyBackupCommand
         var withKey = Parsed.Option(
             "--with-key", "FILE", "Also decrypt the backup's signing key with the passphrase in this file.", Parsed.Path);
         var places = new ObjectStoreOptions();
-        var command = new Command("verify", "Audit a whole backup as a restore does, and say whether it has the keys.")
+        var command = new Command("verify", "Audit a whole backup as a restore does, and say what a restore would bring back.")
         {
             from, places.S3Endpoint, places.Addressing, places.Blobs, keys, withKey,
         };
@@ -30,6 +31,7 @@ internal static class VerifyBackupCommand
             }
 
             var hasSigningKey = CheckSigningKey(audit.Run, session.Get(withKey));
+            CheckMemberKeys(source);
             var apiKeys = source.Segments?.Commit.Access is null ? null : SavedKeys.Read(place);
             if (source.Segments?.Commit.StaleAccess is { } stale)
             {
@@ -42,22 +44,29 @@ internal static class VerifyBackupCommand
                 session.Output.Note("Warning: " + warning);
             }
 
+            var isOfReplica = source.Segments?.Commit.AccessIsOfReplica == true;
+            var hasApiKeys = apiKeys is not null && !isOfReplica;
+            var isKeptElsewhere = audit.Run.NewestKeys.Contains(source.Segments?.Commit.KeyKeptElsewhere);
             var report = new VerifiedBackup(audit.Session.Verdicts.Count, audit.Entries, source.Completed?.ToString())
             {
                 SigningKey = hasSigningKey switch { true => "saved", false => "absent", null => "unchecked" },
                 ApiKeys = apiKeys is null ? "absent" : "saved",
-                IsRestorable = hasSigningKey == true && apiKeys is not null && !source.IsPartial,
+                MemberKeys = [.. source.MemberKeys.Select(file => Path.GetFileName(file))],
+                IsKeyKeptElsewhere = isKeptElsewhere,
+                IsRestorable = hasSigningKey == true && hasApiKeys && !source.IsPartial,
             };
             session.Output.Result(report, CliJson.Default.VerifiedBackup, console => console.WriteFields(
                 ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)), ("completed", report.Completed),
                 ("signing key", hasSigningKey switch
                 {
                     true => "saved",
-                    false => "absent: back up with --with-key, or keep a copy elsewhere",
+                    false => $"{(isKeptElsewhere ? "kept elsewhere" : "absent")}: "
+                        + $"restore with your copy of the key {string.Join(" and ", audit.Run.NewestKeys)}",
                     null => "not checked: pass --with-key",
                 }),
-                ("API keys", apiKeys is null ? "absent: back up with --with-access" : $"saved, {Texts.Number(apiKeys.Keys.Count)} valid"),
-                ("result", ResultOf(source.IsPartial, hasSigningKey, apiKeys is not null))));
+                ("member keys", report.MemberKeys.Count > 0 ? "saved: " + string.Join(", ", report.MemberKeys) : null),
+                ("API keys", Describe(apiKeys, isOfReplica)),
+                ("result", ResultOf(source.IsPartial, hasSigningKey, hasApiKeys))));
         });
     }
 
@@ -88,6 +97,27 @@ internal static class VerifyBackupCommand
         }
     }
 
+    private static void CheckMemberKeys(RestoreSource source)
+    {
+        var damaged = source.MemberKeys.Where(file => EncryptedSigningKey.SignersOf(InputFile.ReadAllTextLossy(file)) is null or []);
+        if (damaged.FirstOrDefault() is { } first)
+        {
+            throw Unusable($"The backup's {SavedMemberKeys.Prefix}{Path.GetFileName(first)} is damaged. Renew it with --with-key.");
+        }
+    }
+
+    private static string Describe(AccessKeys? apiKeys, bool isOfReplica)
+    {
+        if (apiKeys is null)
+        {
+            return "absent: the next complete run saves them";
+        }
+
+        var revoked = apiKeys.History(0).Count(record => record.Step == KeyStep.Revoked);
+        var counts = $"{Texts.Number(apiKeys.Keys.Count)} valid and {Texts.Number(revoked)} revoked";
+        return isOfReplica ? $"only the read replica's own, {counts}" : $"saved, {counts}";
+    }
+
     private static string ResultOf(bool isPartial, bool? hasSigningKey, bool hasApiKeys)
     {
         string?[] parts = [hasSigningKey == false ? "the signing key" : null, hasApiKeys ? null : "the API keys"];
@@ -110,6 +140,12 @@ internal sealed record VerifiedBackup(int Shards, long Entries, string? Complete
 
     /// <summary><c>saved</c> or <c>absent</c>.</summary>
     public required string ApiKeys { get; init; }
+
+    /// <summary>The names of the saved key files of consortium members.</summary>
+    public required IReadOnlyList<string> MemberKeys { get; init; }
+
+    /// <summary>True if the operator has declared that a copy of the present signing key is in another place.</summary>
+    public required bool IsKeyKeptElsewhere { get; init; }
 
     /// <summary>True if the backup alone brings back the ledgers of a complete run, the signing key and the API keys.</summary>
     public required bool IsRestorable { get; init; }

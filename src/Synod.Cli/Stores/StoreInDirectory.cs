@@ -15,6 +15,12 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
 
     public override bool MayHaveLockedSource => FollowerDirectory.MayHaveLockedSource(path);
 
+    public override IReadOnlyList<string> MemberKeyPaths => [.. MemberFiles.ListKeys(path).Where(file => IsBelow(path, file))];
+
+    // A server's --key may name another file of the directory.
+    public override bool HoldsSigningKey(string? id) => IsBelow(path, SigningKeyPath)
+        || Directory.EnumerateFiles(path).Any(file => Path.GetExtension(file) is ".key" or ".pem" && IsBelow(path, file) && Has(file, id));
+
     public override Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {
         var files = SqliteStoreReader.Open(path);
@@ -25,7 +31,8 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
             Set = files.Set,
             Sets = files.Sets,
         };
-        return Task.FromResult(new StoreReader(store, files.Keys, new BackupNoteFile(files.Root), files));
+        var origin = IsReplica ? null : files.Origin;
+        return Task.FromResult(new StoreReader(store, files.Keys, new BackupNoteFile(files.Root), files) { Origin = origin });
     }
 
     public override Task<IAccessStore> OpenKeysAsync(CommandSession session)
@@ -47,4 +54,17 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
 
     // A read replica has no acceptors to open.
     public override Task<int> ReadFormatAsync(CommandSession session) => Task.FromResult(SqliteStoreDirectory.ReadFormat(path));
+
+    private static bool Has(string file, string? id)
+    {
+        try
+        {
+            return new SigningKeyEditor(file).List().Any(key => key.CanSign && key.Id == id);
+        }
+        catch (KeyFileException)
+        {
+            // It may be a certificate, or the key of one.
+            return false;
+        }
+    }
 }

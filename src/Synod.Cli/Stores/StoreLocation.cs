@@ -18,6 +18,9 @@ internal abstract class StoreLocation
     /// <inheritdoc cref="FollowerDirectory.MayHaveLockedSource"/>
     public virtual bool MayHaveLockedSource => false;
 
+    /// <summary>The key files with which the store takes part in consortiums.</summary>
+    public virtual IReadOnlyList<string> MemberKeyPaths => [];
+
     public static StoreLocation OfDirectory(string path)
     {
         if (IndexDirectory.IsAt(path))
@@ -29,6 +32,10 @@ internal abstract class StoreLocation
 
         return NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
     }
+
+    /// <summary>True if the signing key is in the store's directory, and would be lost with it.</summary>
+    /// <param name="id">The id of the key that signs the list of ledgers.</param>
+    public virtual bool HoldsSigningKey(string? id) => false;
 
     /// <summary>Opens the store for reading. Its service may be running.</summary>
     public abstract Task<StoreReader> ReadAsync(CancellationToken cancellationToken);
@@ -47,6 +54,19 @@ internal abstract class StoreLocation
 
     /// <summary>Reads the store's format.</summary>
     public virtual async Task<int> ReadFormatAsync(CommandSession session) => FormatOf(await OpenAcceptorsAsync(session));
+
+    /// <summary>True if a file exists below a directory, and is no link to a file outside it.</summary>
+    protected static bool IsBelow(string directory, string file)
+    {
+        if (!File.Exists(file))
+        {
+            return false;
+        }
+
+        var target = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
+        var relative = Path.GetRelativePath(directory, target);
+        return !Path.IsPathRooted(relative) && !relative.StartsWith(".." + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+    }
 }
 
 /// <summary>A store that is open for audits and backups.</summary>
@@ -55,6 +75,9 @@ internal sealed record StoreReader(AuditedStore Store, IAccessStore Keys, IBacku
 {
     /// <summary>A sentence about each database that may have lost commits, as of the reads so far.</summary>
     public IEnumerable<string> Losses { get; init; } = [];
+
+    /// <summary>The prefix of the origins under which the store signs; null for a read replica or nodes, which are never a copy.</summary>
+    public string? Origin { get; init; }
 
     public ValueTask DisposeAsync() => Files?.DisposeAsync() ?? default;
 }

@@ -10,6 +10,8 @@ internal sealed class StoreOnNodes(string path, NodeDescription node) : StoreLoc
 {
     public override string SigningKeyPath => node.Key;
 
+    public override bool HoldsSigningKey(string? id) => IsBelow(path, node.Key);
+
     public NodeReader Open() =>
         NodeReader.Open(path, KeyVaultKeys.Connect) ?? throw new StoreDirectoryException($"'{path}' is no longer a node's directory.");
 

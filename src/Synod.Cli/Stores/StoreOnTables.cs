@@ -58,6 +58,7 @@ internal sealed class StoreOnTables(CommandSession owner, string[] connections, 
         return new StoreReader(store, tables.Access, tables.BackupNote, postgres)
         {
             Losses = tables.ServiceWarnings,
+            Origin = tables.Origin,
         };
     }
 

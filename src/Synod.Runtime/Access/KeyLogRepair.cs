@@ -14,7 +14,7 @@ namespace Synod.Runtime;
 /// <param name="cancellationToken">Cancels at any point.</param>
 internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntropy entropy, CancellationToken cancellationToken)
 {
-    private const string GiveUp = "Use a backup that was made with --with-access after this change. Without one, give up the log with "
+    private const string GiveUp = "Use a backup that was made after this change. Without one, give up the log with "
         + "'synod key create NAME --may administer --start-over' and this command's --data or --store. "
         + "Then repeat this command, and run 'synod key import'.";
 

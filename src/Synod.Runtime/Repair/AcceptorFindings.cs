@@ -135,7 +135,7 @@ internal sealed class AcceptorFindings(int number)
                     : "no majority of the others shows the block now (docs/operate/repair.md).");
         return !_unrepaired.Keys.Any(record => record.Shard == ReplicatedValue.KeyLog) ? warning : warning
             + " The key log is damaged: repair it before a restart, or the next process may accept no API key. 'synod mend' needs a "
-            + "backup that was made with --with-access.";
+            + "backup that has the damaged change of the keys.";
     }
 
     private static string Text(long count) => count.ToString("N0", CultureInfo.InvariantCulture);

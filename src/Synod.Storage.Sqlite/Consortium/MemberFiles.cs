@@ -10,6 +10,7 @@ namespace Synod.Storage.Sqlite;
 /// <param name="network">The way to other members.</param>
 public sealed class MemberFiles(string data, IMemberNetwork network) : IMemberships, IDisposable
 {
+    private const string FolderName = "consortium";
     private const string Name = "name";
     private const string Trust = "trust";
     private const string Members = "members";
@@ -22,6 +23,19 @@ public sealed class MemberFiles(string data, IMemberNetwork network) : IMembersh
     public static string KeyOf(string data, string member) => member + ".key" == SigningKeyFile.Name
         ? throw new KeyFileException($"A member cannot be named '{member}': {SigningKeyFile.Name} is the store's own key.")
         : DeviceNames.PathIn(data, member, ".key");
+
+    /// <summary>The key files of the members as which a data directory has joined a consortium.</summary>
+    public static IReadOnlyList<string> ListKeys(string data)
+    {
+        var ledgers = Path.Combine(data, FolderName);
+        if (!Directory.Exists(ledgers))
+        {
+            return [];
+        }
+
+        var names = Directory.EnumerateDirectories(ledgers).Select(ledger => Path.Combine(ledger, Name)).Where(File.Exists);
+        return [.. names.Select(file => KeyOf(data, InputFile.ReadAllText(file).Trim())).Distinct()];
+    }
 
     /// <inheritdoc/>
     public void Save(LedgerName ledger, Membership membership) => Use(ledger, () =>
@@ -88,7 +102,7 @@ public sealed class MemberFiles(string data, IMemberNetwork network) : IMembersh
         Path.GetExtension(path) == ".key" && Member.IsName(Path.GetFileNameWithoutExtension(path).TrimEnd(DeviceNames.Suffix))
         && Path.GetFileName(path) != SigningKeyFile.Name;
 
-    private string FolderOf(LedgerName ledger) => DeviceNames.PathIn(Path.Combine(data, "consortium"), ledger.Value);
+    private string FolderOf(LedgerName ledger) => DeviceNames.PathIn(Path.Combine(data, FolderName), ledger.Value);
 
     private T Use<T>(LedgerName ledger, Func<T> use)
     {

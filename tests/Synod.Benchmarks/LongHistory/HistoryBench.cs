@@ -50,7 +50,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
             await _programs[^1].StopAsync();
             var bytes = new DirectoryInfo(Data).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
             await MeasureAsync("audit", () => CommandAsync("audit", Data));
-            await MeasureAsync("backup", () => CommandAsync("backup", "--data", Data, "-o", PathOf("backup")));
+            await MeasureAsync("backup", () => CommandAsync("backup", "--data", Data, "-o", PathOf("backup"), "--key-kept-elsewhere"));
             await MeasureServerAsync();
             if (!Skipped.Contains("replacement"))
             {
@@ -93,7 +93,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
         await client.OpenAccountsAsync(Shard.Ledger, [.. _mix.Accounts.Names.Select(BenchAccount.Open)], stop);
         await CommandAsync("signing-key", "history", "--server", UrlOf(0), "--ledger", "synod", "-o", Trust);
         await server.StopAsync();
-        await CommandAsync("backup", "--data", seed, "-o", KeptPathOf("segments"));
+        await CommandAsync("backup", "--data", seed, "-o", KeptPathOf("segments"), "--key-kept-elsewhere");
         PaymentBlocks.JoinSegments(KeptPathOf("segments"), Made, [ShardKey.Directory, Shard]);
         PaymentBlocks.Append(Made, Shard, _mix, blocks, stop);
         await File.WriteAllTextAsync(done, "", stop);

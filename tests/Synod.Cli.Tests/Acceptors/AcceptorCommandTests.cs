@@ -72,7 +72,7 @@ public sealed class AcceptorCommandTests : IDisposable
             await server.OpenBankAsync();
             await RunAsync("replace 1");
             await RunAsync("replace 2");
-            Assert.Equal(ExitCode.Ok, (await CliRun.Of($"backup --data {_scratch.Data} -o {_scratch["backup"]}")).Code);
+            await Following.RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         }
 
         Assert.Equal(ExitCode.Ok, (await CliRun.Of($"restore {_scratch["backup"]} --data {_scratch["copy"]}")).Code);
@@ -112,7 +112,7 @@ public sealed class AcceptorCommandTests : IDisposable
         await File.WriteAllTextAsync(Manifest, older);
 
         Assert.Contains("is an older copy", (await RunAsync("replace 2", ExitCode.Refused)).Error, StringComparison.Ordinal);
-        var backup = await CliRun.Of($"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        var backup = await CliRun.Of($"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         Assert.Equal((ExitCode.Unavailable, true), (backup.Code, backup.Error.Contains("are changing", StringComparison.Ordinal)));
     }
 

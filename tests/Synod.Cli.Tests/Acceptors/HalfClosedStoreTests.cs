@@ -80,7 +80,7 @@ public sealed class HalfClosedStoreTests : IAsyncLifetime, IDisposable
 
     private async Task<CliRun> BackUpAndRestoreAsync(params string[] options)
     {
-        Expect(ExitCode.Ok, await CliRun.Of(["backup", "--data", Data, "-o", _directory["backup"]]));
+        Expect(ExitCode.Ok, await CliRun.Of(["backup", "--data", Data, "-o", _directory["backup"], "--key-kept-elsewhere"]));
         return await CliRun.Of(["restore", _directory["backup"], "--data", Copy, .. options]);
     }
 }

@@ -32,7 +32,7 @@ public sealed class ReleasedStoreTests : IDisposable
         await OkAsync(CliRun.Of(["receipt", "verify", _scratch["t-several.receipt"], "--key", key]));
 
         await CliRun.AssertAuditAsync(_scratch.Data);
-        await OkAsync(CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"]]));
+        await OkAsync(CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere"]));
         Assert.Equal(format, ReadFormat());
 
         await using (var server = await RunningServer.StartCopyAsync(_scratch.Data))

@@ -37,7 +37,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
             DamagedStore.ForgetIndex(Data);
         }
 
-        var backup = await CliRun.Of(["backup", "--data", Data, "-o", Folder]);
+        var backup = await CliRun.Of(["backup", "--data", Data, "-o", Folder, "--key-kept-elsewhere"]);
 
         Assert.Equal(ExitCode.VerificationFailed, backup.Code);
         Assert.Contains("2 of 3 acceptors are lost.", backup.Error, StringComparison.Ordinal);
@@ -47,7 +47,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     [Fact]
     public async Task Without_any_acceptor_nothing_is_promised_and_the_earlier_backup_stays()
     {
-        var backup = $"backup --data {Data} -o {Folder}";
+        var backup = $"backup --data {Data} -o {Folder} --key-kept-elsewhere";
         await MakeAsync(1);
         Assert.Equal(ExitCode.Ok, (await CliRun.Of(backup)).Code);
         DamagedStore.Lose(Data, 1);
@@ -148,7 +148,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         await MakeAsync(1);
         DamagedStore.ForgetSlot(Data, acceptor: 1, slot);
 
-        var run = await CliRun.Of(["backup", "--data", Data, "-o", Folder]);
+        var run = await CliRun.Of(["backup", "--data", Data, "-o", Folder, "--key-kept-elsewhere"]);
 
         Assert.Equal(ExitCode.VerificationFailed, run.Code);
         Assert.Contains($"bank/0, block {slot}: Block 4 was signed", run.Error, StringComparison.Ordinal);
@@ -243,7 +243,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
 
     private async Task<(int Copied, int InDoubt)> BackUpAsync()
     {
-        var run = await CliRun.Of(["backup", "--data", Data, "-o", Folder, "--json"]);
+        var run = await CliRun.Of(["backup", "--data", Data, "-o", Folder, "--key-kept-elsewhere", "--json"]);
         Assert.True(run.Code == ExitCode.Ok, run.Error);
         return (run.Json.GetProperty("copied").GetInt32(), run.Json.GetProperty("inDoubt").GetInt32());
     }

@@ -70,10 +70,10 @@ public sealed class BackupTests : IDisposable
         // This folder has the chains of another store.
         await using (var other = await RunningServer.StartAsync(_directory["other"]))
         {
-            await CliRun.Of(["backup", "--data", _directory["other"], "-o", _directory["foreign"]]);
+            await CliRun.Of(["backup", "--data", _directory["other"], "-o", _directory["foreign"], "--key-kept-elsewhere"]);
         }
 
-        Assert.NotEqual(ExitCode.Ok, (await CliRun.Of(["backup", "--data", Data, "-o", _directory["foreign"]])).Code);
+        Assert.Equal(ExitCode.VerificationFailed, (await CliRun.Of(["backup", "--data", Data, "-o", _directory["foreign"]])).Code);
         Assert.Equal(noted, await LastBackupAsync(server));
 
         await File.WriteAllTextAsync(Path.Combine(Data, "synod.backup"), "yesterday");
@@ -171,7 +171,7 @@ public sealed class BackupTests : IDisposable
         await using var second = await RunningServer.StartAsync(other);
         await second.OpenBankAsync();
 
-        var run = await CliRun.Of(["backup", "--data", other, "-o", Folder]);
+        var run = await CliRun.Of(["backup", "--data", other, "-o", Folder, "--key-kept-elsewhere"]);
 
         Assert.Equal(ExitCode.VerificationFailed, run.Code);
         Assert.Contains("the backup of another store", run.Error, StringComparison.Ordinal);
@@ -240,6 +240,8 @@ public sealed class BackupTests : IDisposable
     [InlineData("no synod.json", "backup", "-o", "folder", "--data", "nowhere")]
     [InlineData("used only with --replace", "restore", "folder", "--data", "new", "--key", "key")]
     [InlineData("needs the original's signing key", "restore", "folder", "--data", "new", "--replace")]
+    [InlineData("--lost needs --replace", "restore", "folder", "--data", "new", "--lost")]
+    [InlineData("cannot be combined", "restore", "folder", "--data", "new", "--replace", "--after-loss", "--lost", "--with-key", "file")]
     [InlineData("--store needs --key", "restore", "folder", "--store", "UseDevelopmentStorage=true")]
     [InlineData("--key needs --with-key", "backup", "-o", "folder", "--data", "a", "--key", "key")]
     [InlineData("has no backup", "restore", "nowhere", "--data", "new", "--key", "key", "--replace", "--after-loss")]
@@ -261,7 +263,7 @@ public sealed class BackupTests : IDisposable
 
     private async Task BackUpAsync(int? copied, params string[] store)
     {
-        var run = await CliRun.Of(["backup", .. store, "-o", Folder, "--json"]);
+        var run = await CliRun.Of(["backup", .. store, "-o", Folder, "--key-kept-elsewhere", "--json"]);
         Assert.True(run.Code == ExitCode.Ok, run.Error);
         Assert.Equal(copied ?? run.Json.GetProperty("copied").GetInt32(), run.Json.GetProperty("copied").GetInt32());
     }

@@ -26,7 +26,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
     {
         await using var place = await ObjectStoreServer.StartAsync(kind);
         await using var server = await RunningServer.StartAsync(Options);
-        var backUp = $"backup --data {Data} -o {place.Arguments}";
+        var backUp = $"backup --data {Data} -o {place.Arguments} --key-kept-elsewhere";
         await OpenLedgersAsync(server.Url);
         await OkAsync(backUp);
         await PayAsync(server.Url, "p", 3);
@@ -80,7 +80,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
 
         output.WriteLine($"Stubs: {Count(Data, IsStub)} of {Count(Data)}");
         Assert.True(Holds(Data, "Lovelace"));
-        await RunAsync("", $"backup --data {Data} -o {_files["backup"]}");
+        await RunAsync("", $"backup --data {Data} -o {_files["backup"]} --key-kept-elsewhere");
         await using var again = await RunningServer.StartAsync(Options);
         await UntilPurgedAsync(again.Url, "bank");
 
@@ -150,7 +150,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             tenant = await CreateKeyAsync(server.Url, "zacharias --may bank/write --rate 100", ops);
             await RunAsync(server.Url, "transfer --debit a0 --credit a1 --amount 1 --id paid", tenant);
             await RunAsync(server.Url, "account open eve --asset USD/2 --metadata name=Menabrea --ledger shop", ops);
-            await RunAsync("", $"backup {store} -o {backup} --with-access");
+            await RunAsync("", $"backup {store} -o {backup}");
             string[] names = ["Lovelace", "zacharias", "Menabrea"];
             var rows = await tables.DumpAsync();
             Assert.All(names, name => Assert.True(Holds(backup, name) && rows.Contains(name, StringComparison.Ordinal), name));
@@ -160,7 +160,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             await RunAsync(server.Url, "key revoke zacharias", ops);
             await RunAsync(server.Url, "erase author zacharias", ops);
             await RunAsync(server.Url, "erase account eve --ledger shop", ops);
-            await RunAsync("", $"backup {store} -o {backup} --with-access");
+            await RunAsync("", $"backup {store} -o {backup}");
 
             rows = await tables.DumpAsync();
             Assert.All(names, name => Assert.False(Holds(backup, name) || rows.Contains(name, StringComparison.Ordinal), name));

@@ -12,7 +12,7 @@ public sealed class DeletionTests : BackedUpBank
 
     private string Copy => Files["copy"];
 
-    private string BackUp => $"backup --data {Data} -o {Folder}";
+    private string BackUp => $"backup --data {Data} -o {Folder} --key-kept-elsewhere";
 
     private string Restore => $"restore {Folder} --data {Copy}";
 
@@ -157,10 +157,10 @@ public sealed class DeletionTests : BackedUpBank
         await DoAsync(Restore);
         await using var copy = await RunningServer.StartAsync(WithoutGrace(Copy));
         Expect(await copy.RunAsync("ledger create later"));
-        await DoAsync($"backup --data {Copy} -o {Files["own"]}");
+        await DoAsync($"backup --data {Copy} -o {Files["own"]} --key-kept-elsewhere");
         await PurgeAsync(copy);
 
-        await DoAsync($"backup --data {Copy} -o {Files["own"]}");
+        await DoAsync($"backup --data {Copy} -o {Files["own"]} --key-kept-elsewhere");
 
         Assert.Equal((false, true), (Holds(Files["own"], Secret.ToArray()), Holds(Folder, Secret.ToArray())));
     }

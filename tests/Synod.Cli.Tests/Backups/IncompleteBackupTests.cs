@@ -10,7 +10,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
 {
     private string Folder => Files["backup"];
 
-    private string BackUp => $"backup --data {Data} -o {Folder}";
+    private string BackUp => $"backup --data {Data} -o {Folder} --key-kept-elsewhere";
 
     private string Verify => $"backup verify {Folder}";
 
@@ -25,10 +25,8 @@ public sealed class IncompleteBackupTests : BackedUpBank
     public async Task A_verification_names_what_a_restore_would_not_bring_back()
     {
         await DoAsync(BackUp);
-        await AssertResultAsync("", "lacks the signing key and the API keys");
-        await DoAsync(Verify + WithKey, ExitCode.VerificationFailed, "has no signing key");
-        await DoAsync(BackUp + " --with-access");
         await AssertResultAsync("", "lacks the signing key");
+        await DoAsync(Verify + WithKey, ExitCode.VerificationFailed, "has no signing key");
         await DoAsync(BackUp + WithKey);
         await AssertResultAsync("", "can be restored");
         await DoAsync($"{Verify} --with-key {Files.Write("wrong", "another one")}", ExitCode.VerificationFailed, "passphrase is wrong");
@@ -108,7 +106,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
             stop.Cancel);
 
         var host = new CliHost { Out = messages, Error = messages, Clock = pauses };
-        var code = await SynodCli.RunAsync(CliRun.Split(BackUp + " --with-access --every 1h"), host, stop.Token);
+        var code = await SynodCli.RunAsync(CliRun.Split(BackUp + " --every 1h"), host, stop.Token);
 
         Assert.True(code == (int)ExitCode.Interrupted, messages.ToString());
         Assert.Contains("will be retried", messages.ToString(), StringComparison.Ordinal);
@@ -163,7 +161,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await DoAsync($"key create leaked --may administer --data {Data}");
         File.Copy(Path.Combine(Data, "access.json"), Files["older"]);
         await DoAsync($"key revoke leaked --data {Data}");
-        await DoAsync(BackUp + " --with-access");
+        await DoAsync(BackUp);
         File.Copy(Files["older"], Path.Combine(Data, "access.json"), overwrite: true);
 
         await DoAsync(BackUp, ExitCode.Unavailable, "or revocations that the store lacks");
@@ -181,13 +179,13 @@ public sealed class IncompleteBackupTests : BackedUpBank
         {
             await Following.RunAsync(original.Url, "ledger create bank", admin);
             await Following.RunAsync(original.Url, "key upgrade", admin);
-            await DoAsync($"backup --data {lost} -o {older} --with-access");
+            await DoAsync($"backup --data {lost} -o {older} --key-kept-elsewhere");
             await Following.RunAsync(original.Url, "key revoke leaked", admin);
             await Following.RunAsync(original.Url, "erase author leaked", admin);
             await original.StopAsync();
         }
 
-        await DoAsync($"backup --data {lost} -o {Folder} --with-access");
+        await DoAsync($"backup --data {lost} -o {Folder} --key-kept-elsewhere");
         await DoAsync($"restore {Folder} --data {restored} --replace --nothing-lost --key {Path.Combine(lost, "signing.key")}");
         admin = await CreateKeyAsync("admin", restored);
         await using var server = await RunningServer.StartCopyAsync(restored);
@@ -196,7 +194,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await DoAsync($"backup --data {restored} -o {Folder}", ExitCode.Unavailable, "or revocations that the store lacks");
 
         await Following.RunAsync(server.Url, $"key import {Folder} --accept-revocations-lost", admin);
-        await DoAsync($"backup --data {restored} -o {Folder}");
+        await DoAsync($"backup --data {restored} -o {Folder} --key-kept-elsewhere");
     }
 
     [Theory]
@@ -209,10 +207,10 @@ public sealed class IncompleteBackupTests : BackedUpBank
         await CreateKeyAsync("leaked", lost);
         await using (var original = await RunningServer.StartAsync(lost))
         {
-            await DoAsync($"backup --data {lost} -o {Files["older"]} --with-access");
+            await DoAsync($"backup --data {lost} -o {Files["older"]} --key-kept-elsewhere");
             await Following.RunAsync(original.Url, "key revoke leaked", admin);
             await Following.RunAsync(original.Url, "erase author leaked", admin);
-            await DoAsync($"backup --data {lost} -o {Files["newer"]} --with-access");
+            await DoAsync($"backup --data {lost} -o {Files["newer"]} --key-kept-elsewhere");
         }
 
         var rescue = await CreateKeyAsync("rescue", restored);

@@ -30,7 +30,7 @@ public sealed class InterruptedCopyTests : IDisposable
         await using var server = await RunningServer.StartAsync(_scratch.Data);
         await OpenBankAsync(server.Url, 1, _scratch["trust"]);
         await PayAsync(server.Url, new string('p', 50), 1000, batch: 1000);
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         var restore = $"restore {_scratch["backup"]} --data {Copy} --acceptors 3";
         using (new BrokenDisk(_scratch.Root, call, file))
         {
@@ -38,7 +38,7 @@ public sealed class InterruptedCopyTests : IDisposable
         }
 
         await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", Unfinished);
-        await AssertRefusedAsync($"backup --data {Copy} -o {_scratch["other"]}", Unfinished);
+        await AssertRefusedAsync($"backup --data {Copy} -o {_scratch["other"]} --key-kept-elsewhere", Unfinished);
         await AssertRefusedAsync($"audit {Copy}", Unfinished);
         await AssertRefusedAsync(restore, Unfinished);
 

@@ -77,7 +77,7 @@ public sealed class MaxFormatTests : IDisposable
         var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
         await using var replica = await RunningServer.StartAsync(copy with { MaxFormat = limit });
         await CaughtUpAsync(replica.Url, source.Url);
-        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]}";
 
         await AssertRefusedAsync(restore + " --max-format 10", "at least 11");
@@ -112,7 +112,7 @@ public sealed class MaxFormatTests : IDisposable
         await CaughtUpAsync(unlimited.Url, source.Url);
         Assert.Equal(12, await FormatAsync(unlimited.Url));
 
-        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]} --max-format 11";
         await AssertRefusedAsync(restore, "needs store format 12", ExitCode.Refused);
         Assert.False(Directory.Exists(_scratch["restored"]));
@@ -136,7 +136,7 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(server.Url, "transaction reverse job --id back");
         await server.WhenIdleAsync();
 
-        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         await RunAsync(server.Url, $"restore {_scratch["backup"]} --data {_scratch["restored"]}");
         await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
         await RunAsync(restored.Url, "audit " + restored.Url);
@@ -163,7 +163,7 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(replica.Url, "grant list");
         await RunAsync(source.Url, $"export -o {_scratch["export"]}");
         await RunAsync(source.Url, $"audit {_scratch["export"]}");
-        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         await RunAsync(source.Url, $"restore {_scratch["backup"]} --data {_scratch["restored"]}");
         await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
 

@@ -35,7 +35,7 @@ public sealed class ObjectStoreTests : IDisposable
         await using var server = await RunningServer.StartAsync(_files["data"]);
         await server.OpenBankAsync();
         await File.WriteAllTextAsync(_files["pass"], "passphrase");
-        var backUp = $"backup --data {server.Data} -o {place.Arguments}";
+        var backUp = $"backup --data {server.Data} -o {place.Arguments} --key-kept-elsewhere";
         await OkAsync(server.RunAsync(OpenAda));
         await OkAsync(place.RunAsync($"{backUp} --with-key {_files["pass"]}"));
         Assert.True(place.Holds(Name));
@@ -73,7 +73,7 @@ public sealed class ObjectStoreTests : IDisposable
         await using var server = await RunningServer.StartAsync(_files["data"]);
         await using var payers = await Payers.StartAsync(server.Url, shards: 4, clients: 1);
         using var objects = place.Open();
-        var (backUp, random) = ($"backup --data {server.Data} -o {place.Arguments}", new Random(1));
+        var (backUp, random) = ($"backup --data {server.Data} -o {place.Arguments} --key-kept-elsewhere", new Random(1));
         var paid = new List<(int Count, DateTimeOffset By)>();
         await OkAsync(server.RunAsync(OpenAda));
         await payers.GoOnAsync();

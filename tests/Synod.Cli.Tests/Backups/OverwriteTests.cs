@@ -25,7 +25,7 @@ public sealed class OverwriteTests : BackedUpBank
         await CreateAsync("admin", Data);
         await CreateAsync("zacharias", Data);
         Expect(await CliRun.Of($"key revoke zacharias --data {Data}"));
-        Expect(await CliRun.Of($"backup --data {Data} -o {Folder} --with-access"));
+        Expect(await CliRun.Of($"backup --data {Data} -o {Folder} --key-kept-elsewhere"));
         Expect(await CliRun.Of($"restore {Folder} --data {restored} --replace --nothing-lost --key {Path.Combine(Data, "signing.key")}"));
         var secret = await CreateAsync("admin", restored);
 
@@ -33,7 +33,7 @@ public sealed class OverwriteTests : BackedUpBank
 
         await using var server = await RunningServer.StartCopyAsync(restored);
         await Following.RunAsync(server.Url, $"key import {Folder} --accept-revocations-lost", secret);
-        Expect(await CliRun.Of($"backup --data {restored} -o {Folder}"));
+        Expect(await CliRun.Of($"backup --data {restored} -o {Folder} --key-kept-elsewhere"));
         Assert.True(Holds(Folder, [.. "zacharias"u8]));
 
         static async Task<string> CreateAsync(string name, string data) =>

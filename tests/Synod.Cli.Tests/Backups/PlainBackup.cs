@@ -9,7 +9,7 @@ internal static class PlainBackup
     public static async Task MakeAsync(string data, string folder)
     {
         using var scratch = new Scratch();
-        var run = await CliRun.Of(["backup", "--data", data, "-o", scratch["segments"]]);
+        var run = await CliRun.Of(["backup", "--data", data, "-o", scratch["segments"], "--key-kept-elsewhere"]);
         Assert.True(run.Code == ExitCode.Ok, run.ToString());
         await ConvertAsync(scratch["segments"], folder);
     }

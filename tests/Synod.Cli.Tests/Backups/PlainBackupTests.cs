@@ -5,7 +5,7 @@ public sealed class PlainBackupTests : BackedUpBank
 {
     private string Folder => Files["backup"];
 
-    private string BackUp => $"backup --data {Data} -o {Folder}";
+    private string BackUp => $"backup --data {Data} -o {Folder} --key-kept-elsewhere";
 
     [Fact]
     public async Task It_gets_the_erasures_and_no_new_blocks_and_is_still_restored()
@@ -44,10 +44,24 @@ public sealed class PlainBackupTests : BackedUpBank
     }
 
     [Fact]
+    public async Task The_erasures_of_a_test_copy_do_not_reach_it()
+    {
+        await PlainBackup.MakeAsync(Data, Folder);
+        await DoAsync($"restore {Folder} --data {Files["copy"]}");
+        PlainBackup.Unlock(Files["copy"]);
+        await using var copy = await RunningServer.StartCopyAsync(Files["copy"]);
+        Expect(await copy.RunAsync("erase account a0"));
+
+        await DoAsync($"backup --data {copy.Data} -o {Folder}", ExitCode.Refused, "without segments");
+
+        Assert.True(Holds(Folder, Secret.ToArray()));
+    }
+
+    [Fact]
     public async Task A_new_folder_gets_segments_with_or_without_the_option()
     {
         await DoAsync(BackUp);
-        await DoAsync($"backup --data {Data} -o {Files["asked"]} --segments");
+        await DoAsync($"backup --data {Data} -o {Files["asked"]} --key-kept-elsewhere --segments");
 
         Assert.All([Folder, Files["asked"]], folder => Assert.True(File.Exists(Path.Combine(folder, Manifest.Name))));
     }

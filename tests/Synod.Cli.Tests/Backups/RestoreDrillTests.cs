@@ -74,7 +74,7 @@ public sealed class RestoreDrillTests : IDisposable
     {
         using var original = new Scratch();
         await using var server = await ServeAsync(original.Data);
-        var backUp = $"backup --data {original.Data} -o {place.Arguments} --with-access {withKey}";
+        var backUp = $"backup --data {original.Data} -o {place.Arguments} {withKey}";
         server.Key = First;
         await server.OpenBankAsync();
         Assert.True(Ok(await server.RunAsync("key upgrade --json")).Json.GetProperty("inKeyLog").GetBoolean());

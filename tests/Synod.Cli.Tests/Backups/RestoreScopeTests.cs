@@ -10,7 +10,7 @@ public sealed class RestoreScopeTests : BackedUpBank
 
     private string Copy => Files["copy"];
 
-    private string BackUp => $"backup --data {Data} -o {Folder}";
+    private string BackUp => $"backup --data {Data} -o {Folder} --key-kept-elsewhere";
 
     private string Restore => $"restore {Folder} --data {Copy}";
 
@@ -94,7 +94,7 @@ public sealed class RestoreScopeTests : BackedUpBank
         await DoAsync(Replace + " --after-loss");
         await AssertEndsWithAsync(Copy, 3);
         await DoAsync($"backup --data {Copy} -o {Folder}", ExitCode.Refused, "another origin or timeline");
-        await DoAsync($"backup --data {Copy} -o {second}");
+        await DoAsync($"backup --data {Copy} -o {second} --key-kept-elsewhere");
 
         var back = $"restore {second} --until {time} --data";
         await DoAsync($"{back} {Files["a"]} --replace --after-loss --key {Data}/signing.key", ExitCode.Refused, "cannot undo");
@@ -238,14 +238,14 @@ public sealed class RestoreScopeTests : BackedUpBank
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task A_copy_that_never_started_does_not_replace_the_signing_key()
+    public async Task A_key_that_signs_nothing_does_not_replace_the_saved_one()
     {
         var (withKey, key) = ($" --with-key {Files.Write("passphrase", "a rather long passphrase")}", Path.Combine(Folder, "signing.key"));
         await DoAsync(BackUp + withKey);
         var first = await File.ReadAllTextAsync(key);
-        await DoAsync(Restore);
+        await DoAsync($"signing-key create {Files["other.key"]}");
 
-        await DoAsync($"backup --data {Copy} -o {Folder}{withKey}", words: "in the backup was not replaced");
+        await DoAsync($"{BackUp}{withKey} --key {Files["other.key"]}", words: "in the backup was not replaced");
 
         Assert.Equal(first, await File.ReadAllTextAsync(key));
     }

@@ -11,7 +11,7 @@ public sealed class RestoreToAccountsTests
         using var scratch = new Scratch();
         await using (await SynodServer.StartAsync(new ServerOptions(scratch.Data, "http://127.0.0.1:0"), TextWriter.Null, default))
         {
-            Assert.Equal(ExitCode.Ok, (await CliRun.Of(CliRun.Split($"backup --data {scratch.Data} -o {scratch["backup"]}"))).Code);
+            await Following.RunAsync("", $"backup --data {scratch.Data} -o {scratch["backup"]} --key-kept-elsewhere");
         }
 
         await using var first = await TableServer.StartAsync();

@@ -17,11 +17,11 @@ public sealed class S3ServerTests : BackedUpBank
     {
         await using var bucket = await MockS3.StartAsync(habit);
         var place = $"s3://books/eu --s3-endpoint {bucket.Url} --s3-addressing path";
-        Expect(await MockS3.RunAsync($"backup --data {Data} -o {place}"));
+        Expect(await MockS3.RunAsync($"backup --data {Data} -o {place} --key-kept-elsewhere"));
         Assert.Contains(bucket.Objects.Values, HasSecret);
 
         await DoAsync("erase account a0");
-        Expect(await MockS3.RunAsync($"backup --data {Data} -o {place}"));
+        Expect(await MockS3.RunAsync($"backup --data {Data} -o {place} --key-kept-elsewhere"));
 
         Assert.DoesNotContain(bucket.Objects.Values, HasSecret);
         Expect(await MockS3.RunAsync($"backup verify {place}"));
@@ -117,7 +117,7 @@ public sealed class S3ServerTests : BackedUpBank
             "application/xml");
         bucket.Intercept = context => Task.FromResult(context.Request.Query["prefix"] == ObjectName.Prefix ? listing : null);
 
-        var run = await MockS3.RunAsync($"backup --data {Data} -o s3://books --s3-endpoint {bucket.Url}");
+        var run = await MockS3.RunAsync($"backup --data {Data} -o s3://books --key-kept-elsewhere --s3-endpoint {bucket.Url}");
 
         Expect(run, keepsVersion ? ExitCode.VerificationFailed : ExitCode.Ok, keepsVersion ? "keeps its old versions" : "");
     }

@@ -116,7 +116,7 @@ public sealed class SegmentProtocolTests(ITestOutputHelper output) : BackedUpBan
     [InlineData(ObjectName.Access)]
     public async Task Lost_states_and_API_keys_are_saved_again(string kind)
     {
-        var (folder, backUp) = (Files["backup"], $"backup --data {Data} -o {Files["backup"]} --with-access");
+        var (folder, backUp) = (Files["backup"], $"backup --data {Data} -o {Files["backup"]} --key-kept-elsewhere");
         await Server.StopAsync();
         Expect(await CliRun.Of($"key create admin --may administer --data {Data}"));
         Expect(await CliRun.Of(backUp));

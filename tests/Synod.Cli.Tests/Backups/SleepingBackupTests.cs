@@ -12,7 +12,7 @@ public sealed class SleepingBackupTests : IDisposable
 
     private readonly Scratch _files = new();
 
-    private string BackUp => $"backup --data {_files.Data} -o {_files["backup"]}";
+    private string BackUp => $"backup --data {_files.Data} -o {_files["backup"]} --key-kept-elsewhere";
 
     public void Dispose() => _files.Dispose();
 

@@ -31,7 +31,7 @@ public sealed class TimelineTests : IDisposable
             await PayAndReceiveAsync("kept-" + round, 8);
             await RunAsync(_url, "balances");
             await RunAsync(_url, $"receipt get kept-{round}-0 -o {_scratch["kept-" + round]}");
-            await RunAsync("", $"backup --data {_scratch[data]} -o {_scratch["backup-" + round]}");
+            await RunAsync("", $"backup --data {_scratch[data]} -o {_scratch["backup-" + round]} --key-kept-elsewhere");
             await PayAndReceiveAsync("lost-" + round, 16);
             await RunAsync(_url, $"receipt get lost-{round}-0 -o {_scratch["lost-" + round]}");
             await RunAsync(_url, $"mirror --once --to {_scratch[round + ".db"]}");
@@ -92,7 +92,7 @@ public sealed class TimelineTests : IDisposable
         var mirror = $"mirror --once --to {_scratch["mirror.db"]} --ledger bank --server {_url}";
         var server = await ServeAsync("data");
         await OpenBankAsync(_url, shards: 1, _scratch["trust"]);
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         await PayAsync(_url, "mirrored", 5);
         await RunAsync("", mirror);
         await PayAsync(_url, "next", 1);
@@ -120,7 +120,7 @@ public sealed class TimelineTests : IDisposable
             await OpenBankAsync(_url, shards: 1, _scratch["trust"]);
             await PayAsync(_url, "kept", 2);
             (events, known) = (await JsonAsync(Bank + "/events?wait=0"), await JsonAsync(past));
-            await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+            await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
             await PayAsync(_url, "lost", 1);
             (lost, nexts) = (await JsonAsync(past), await NextPagesAsync());
         }
@@ -201,7 +201,7 @@ public sealed class TimelineTests : IDisposable
     public async Task A_person_is_asked_unless_an_option_answers(string option, string? typed, bool beginsTimeline, string said)
     {
         await (await ServeAsync("data")).DisposeAsync();
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         using var error = new StringWriter();
         using var person = typed is null ? null : new StringReader(typed);
 
@@ -233,7 +233,7 @@ public sealed class TimelineTests : IDisposable
             Assert.Matches("^example.com/timeline-[0-9a-f]{8}$", origin = Text(await JsonAsync(_url + "/health/timeline"), "origin"));
         }
 
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         await RestoreAsync("backup", "moved", "--nothing-lost");
         await using var moved = await ServeAsync("moved");
         await RunAsync(_url, "ledger create bank");
@@ -254,7 +254,7 @@ public sealed class TimelineTests : IDisposable
         await using (await ServeAsync("data"))
         {
             await PayAsync(_url, "next", 1);
-            await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+            await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
             await PayAsync(_url, "lost", 1);
             await RunAsync(_url, "receipt get kept-0 -o " + _scratch["kept"]);
             await RunAsync(_url, "receipt get lost-0 -o " + _scratch["lost"]);

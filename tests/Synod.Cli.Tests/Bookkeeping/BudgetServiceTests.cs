@@ -71,7 +71,7 @@ public sealed class BudgetServiceTests : IDisposable
             Assert.Equal(1, (await app.Client.EraseMetadataAsync(Bank.Name, new(Ada))).Entries);
         }
 
-        await Following.RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await Following.RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         await Following.RunAsync("", $"restore {_scratch["backup"]} --data {_scratch["copy"]}");
 
         await using var copy = await ClockedApplication.StartAsync(_scratch["copy"], _clock, Bank);

@@ -51,7 +51,7 @@ public sealed class CardWalkTests : IDisposable
 
         Assert.Superset(new HashSet<string> { "done", "account-frozen", "insufficient-funds", "already-replaced" }, _outcomes);
         await CliRun.AssertAuditAsync(_directory.Data);
-        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["backup", "--data", _directory.Data, "-o", _directory["backup"]])).Code);
+        await Following.RunAsync("", $"backup --data {_directory.Data} -o {_directory["backup"]} --key-kept-elsewhere");
         Assert.Equal(ExitCode.Ok, (await CliRun.Of(["restore", _directory["backup"], "--data", _directory["copy"]])).Code);
         await CliRun.AssertAuditAsync(_directory["copy"]);
     }

@@ -90,7 +90,7 @@ public sealed class DebitLimitTests : IDisposable
             Assert.Equal(2, (await app.Client.EraseMetadataAsync(Bank.Name, new(AccountId.Parse("ada")))).Entries);
         }
 
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         await RunAsync("", $"restore {_scratch["backup"]} --data {_scratch["copy"]}");
 
         await using var copy = await ClockedApplication.StartAsync(_scratch["copy"], _clock, Bank);

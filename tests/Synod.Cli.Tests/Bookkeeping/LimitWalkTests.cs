@@ -95,7 +95,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
             },
             _seen.Keys.ToHashSet());
         await CliRun.AssertAuditAsync(_directory.Data);
-        await Following.RunAsync("", $"backup --data {_directory.Data} -o {_directory["backup"]}");
+        await Following.RunAsync("", $"backup --data {_directory.Data} -o {_directory["backup"]} --key-kept-elsewhere");
         await Following.RunAsync("", $"restore {_directory["backup"]} --data {_directory["copy"]}");
         await CliRun.AssertAuditAsync(_directory["copy"]);
     }

@@ -49,7 +49,8 @@ public sealed class MarkTests : IDisposable
             "transaction mark t-1 --metadata buyer=Lovelace", "transaction mark t-1 --metadata reconciled=yes",
             "transaction reverse t-1 --id r-1 --pending 3600", "transaction void r-1",
             "transaction reverse t-1 --id r-2 --pending never --metadata by=card", "transaction mark r-2 --remove by",
-            $"mirror --once --to {mirror}", $"backup --data {server.Data} -o {backup}", $"export -o {export}", $"audit {export}",
+            $"mirror --once --to {mirror}", $"backup --data {server.Data} -o {backup} --key-kept-elsewhere",
+            $"export -o {export}", $"audit {export}",
         })
         {
             await RunAsync(server, line);
@@ -62,7 +63,7 @@ public sealed class MarkTests : IDisposable
 
         foreach (var line in new[]
         {
-            "erase transaction t-1", $"mirror --once --to {mirror}", $"backup --data {server.Data} -o {backup}",
+            "erase transaction t-1", $"mirror --once --to {mirror}", $"backup --data {server.Data} -o {backup} --key-kept-elsewhere",
             $"restore {backup} --data {copy}", $"audit {copy}",
         })
         {

@@ -35,7 +35,7 @@ public sealed class TogetherTests : IDisposable
 
         await OkAsync(CliRun.Of(["receipt", "verify", receipt, "--key", keys]));
         await OkAsync(CliRun.Of(["audit", export, "--key", keys]));
-        await OkAsync(CliRun.Of(["backup", "--data", data, "-o", folder]));
+        await OkAsync(CliRun.Of(["backup", "--data", data, "-o", folder, "--key-kept-elsewhere"]));
         await OkAsync(
             CliRun.Of(["restore", folder, "--data", back, "--key", Path.Combine(data, "signing.key"), "--replace", "--nothing-lost"]));
 

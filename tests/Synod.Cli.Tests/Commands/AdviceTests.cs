@@ -151,7 +151,7 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
 
     private async Task RestoreAsync(string? empty)
     {
-        Ok(await CliRun.Of(["backup", "-o", _scratch["backup"], .. Location]));
+        Ok(await CliRun.Of(["backup", "-o", _scratch["backup"], "--key-kept-elsewhere", .. Location]));
         await StopAsync();
         (_name, _connection) = ("my copy", empty);
         string[] key = empty is null ? [] : ["--key", SigningKey];

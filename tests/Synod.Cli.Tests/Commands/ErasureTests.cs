@@ -125,7 +125,7 @@ public sealed class ErasureTests : IDisposable
 
         async Task BackUpAsync()
         {
-            var run = await CliRun.Of(["backup", "--data", _directory.Data, "-o", folder]);
+            var run = await CliRun.Of(["backup", "--data", _directory.Data, "-o", folder, "--key-kept-elsewhere"]);
             Assert.True(run.Code == ExitCode.Ok, run.Error);
         }
     }

@@ -62,7 +62,7 @@ internal sealed partial class KnownBooks
             status => status.GetProperty("sleep") is var sleep && sleep.GetProperty("awake").GetInt32() == 1
                 && sleep.TryGetProperty("sweptKey", out var swept) && swept.ValueKind != JsonValueKind.Null);
         await server.StopAsync();
-        var saved = await CliRun.Of(["backup", .. store, "-o", backup, "--with-access"]);
+        var saved = await CliRun.Of(["backup", .. store, "-o", backup, "--key-kept-elsewhere"]);
         Assert.True(saved.Code == ExitCode.Ok, saved.ToString());
 
         async Task<string> CreateKeyAsync(string name) =>

@@ -96,8 +96,8 @@ internal static class Following
     public static async Task AssertSameBlocksAsync(string one, string other)
     {
         using var backups = new Scratch();
-        await RunAsync("", $"backup --data {one} -o {backups["one"]}");
-        await RunAsync("", $"backup --data {other} -o {backups["other"]}");
+        await RunAsync("", $"backup --data {one} -o {backups["one"]} --key-kept-elsewhere");
+        await RunAsync("", $"backup --data {other} -o {backups["other"]} --key-kept-elsewhere");
         Assert.NotEmpty(BlocksIn(backups["one"]));
         Assert.Equal(BlocksIn(backups["one"]), BlocksIn(backups["other"]));
 
@@ -114,7 +114,7 @@ internal static class Following
     /// <summary>Makes a second store with the chains, the origin and the key of a first one.</summary>
     public static async Task ForkAsync(string data, string fork)
     {
-        await RunAsync("", $"backup --data {data} -o {fork}.backup");
+        await RunAsync("", $"backup --data {data} -o {fork}.backup --key-kept-elsewhere");
         await RunAsync("", $"restore {fork}.backup --replace --nothing-lost --key {Path.Combine(data, "signing.key")} --data {fork}");
     }
 

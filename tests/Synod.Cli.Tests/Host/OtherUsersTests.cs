@@ -68,5 +68,5 @@ public sealed class OtherUsersTests : IDisposable
         await server.StopAsync();
     }
 
-    private Task<CliRun> BackUpAsync() => RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+    private Task<CliRun> BackUpAsync() => RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
 }

@@ -31,7 +31,7 @@ public sealed class OwnerTests : IDisposable
             using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
             await Patient.Client(http).OpenAccountsAsync(LedgerName.Parse("bank"), [.. Enumerable.Range(0, ManyAccounts).Select(i =>
                 new OpenAccount(AccountId.Parse($"customers:of:the:bank:{i}"), Asset.Parse("USD/2")))]);
-            await RunAsync("backup", "--data", _directory.Data, "-o", _directory["backup"]);
+            await RunAsync("backup", "--data", _directory.Data, "-o", _directory["backup"], "--key-kept-elsewhere");
             await RunAsync("signing-key", "change", "--data", _directory.Data);
             AssertAllBelongToTheService();
             await server.StopAsync();

@@ -12,7 +12,7 @@ public sealed class DamagedKeyLogTests : IAsyncLifetime, IDisposable
 
     private string Data => $"--data {_scratch.Data}";
 
-    private string BackUp => $"backup {Data} -o {_scratch["backup"]} --with-access";
+    private string BackUp => $"backup {Data} -o {_scratch["backup"]} --key-kept-elsewhere";
 
     private string Mend => $"mend {Data} --from {_scratch["backup"]}";
 

@@ -20,7 +20,7 @@ public sealed class KeyLogTests : IDisposable
 
     private string Text => Path.Combine(_scratch.Data, "access.json");
 
-    private string Backup => $"backup {Data} -o {_scratch["backup"]}";
+    private string Backup => $"backup {Data} -o {_scratch["backup"]} --key-kept-elsewhere";
 
     private string Import => $"key import {_scratch["backup"]} --accept-revocations-lost";
 
@@ -38,7 +38,7 @@ public sealed class KeyLogTests : IDisposable
             gone = await CreateAsync("zacharias --may read:zacharias:*");
             shop = await CreateAsync("shop --rate 5");
             await RunAsync($"key revoke zacharias {Data}");
-            await RunAsync(Backup + " --with-access");
+            await RunAsync(Backup);
             await RunAsync($"acceptors replace 1 {Data}");
             await RunAsync("erase author zacharias");
             await RunAsync(Backup);
@@ -107,7 +107,7 @@ public sealed class KeyLogTests : IDisposable
             {
                 Name = "old", Hash = Runtime.AccessKey.HashOf(Old), May = ["administer"], At = new(1), ExpiresAt = new(2),
             }]);
-            await RunAsync(Backup + " --with-access");
+            await RunAsync(Backup);
         }
 
         Directory.Delete(_scratch.Data, recursive: true);

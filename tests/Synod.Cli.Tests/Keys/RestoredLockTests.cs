@@ -48,7 +48,7 @@ public sealed class RestoredLockTests : IDisposable
         {
             await RunAsync(original.Url, "key create other --may administer", First);
             await RunAsync(original.Url, isRevoked ? "key revoke first" : "key revoke other", First);
-            await BackUpAsync(" --with-access");
+            await BackUpAsync();
         }
 
         var restore = await RestoreAsync();
@@ -163,7 +163,7 @@ public sealed class RestoredLockTests : IDisposable
         await BackUpAsync();
     }
 
-    private Task<CliRun> BackUpAsync(string options = "") => RunAsync("", $"backup --data {_scratch.Data} -o {Backup}{options}");
+    private Task<CliRun> BackUpAsync() => RunAsync("", $"backup --data {_scratch.Data} -o {Backup} --key-kept-elsewhere");
 
     private Task<CliRun> RestoreAsync(string options = "") => RunAsync("", $"restore {Backup} --data {Restored}{options}");
 }

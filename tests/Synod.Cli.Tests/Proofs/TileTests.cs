@@ -34,7 +34,7 @@ public sealed class TileTests : IAsyncLifetime, IDisposable
     {
         var key = await _http.GetStringAsync(_server.Url + "/v1/ledgers/bank/key");
         Assert.Contains("4 entries, 4 of them new", await FollowAsync(_server, key), StringComparison.Ordinal);
-        await CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"]]);
+        await CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere"]);
 
         // Full and partial tiles at two levels, from a large block.
         await PayAsync(_server, "a", 1_000);

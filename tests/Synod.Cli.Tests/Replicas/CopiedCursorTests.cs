@@ -48,7 +48,7 @@ public sealed class CopiedCursorTests : IDisposable
         // At once, so that some are created in one block.
         await Task.WhenAll(ledgers.Select(ledger => RunAsync(source.Url, "ledger create " + ledger)));
         var pages = await Task.WhenAll(ledgers.Select(ledger => JsonAsync($"{source.Url}/v1/ledgers/{ledger}/events?wait=0")));
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
 
         await RunAsync("", $"restore {_scratch["backup"]} --data {Copy} --ledger {string.Join(" --ledger ", ledgers)}");
 

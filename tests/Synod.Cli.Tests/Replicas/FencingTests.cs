@@ -246,7 +246,7 @@ public sealed class FencingTests : IDisposable
         await OpenBankAsync(_service, shards, _scratch["trust"]);
         var follower = await FollowAsync();
         await CaughtUpAsync(_follower, _service);
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
         File.Copy(_scratch["data/signing.key"], _scratch["safe.key"]);
         return follower;
     }

@@ -46,7 +46,11 @@ public sealed class InheritedLockTests : IDisposable
             await AssertLockedAsync(keyless.Url);
         }
 
-        await RunAsync("", $"backup --data {Copy} -o {_scratch["backup"]}");
+        var incomplete = await CliRun.Of($"backup --data {Copy} -o {_scratch["backup"]}");
+        Assert.Equal(ExitCode.Unavailable, incomplete.Code);
+        Assert.Contains("A read replica lacks the service's key", incomplete.Error, StringComparison.Ordinal);
+        Assert.Matches("(?s)only the read replica's own.*lacks", (await RunAsync("", $"backup verify {_scratch["backup"]}")).Out);
+        await RunAsync("", $"backup --data {Copy} -o {_scratch["backup"]} --key-kept-elsewhere");
         await RunAsync("", $"restore {_scratch["backup"]} --data {_scratch["restored"]}");
         var promotion = await RunAsync("", Promote);
 
@@ -93,7 +97,7 @@ public sealed class InheritedLockTests : IDisposable
             File.Delete(Path.Combine(Copy, "synod.follower", "source-is-open"));
         }
 
-        await RunAsync("", $"backup --data {Copy} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {Copy} -o {_scratch["backup"]} --key-kept-elsewhere");
         await RunAsync("", $"restore {_scratch["backup"]} --data {_scratch["restored"]}");
         await RunAsync("", Promote);
 

@@ -23,7 +23,7 @@ public sealed class MissedDeletionTests : BackedUpBank
         await DoAsync("erase transaction named");
         await DoAsync("account open later --asset USD/2 --metadata name=Lovelace");
         await DoAsync("erase account later");
-        await DoAsync($"backup --data {Data} -o {Files["backup"]}");
+        await DoAsync($"backup --data {Data} -o {Files["backup"]} --key-kept-elsewhere");
         await DoAsync($"restore {Files["backup"]} --data {Files["new"]} --replace --after-loss --until {time} --key {Data}/signing.key");
         Assert.True(Holds(Copy, Secret.ToArray()));
 

@@ -49,7 +49,7 @@ public sealed class FollowedSiloTests
         var url = "http://127.0.0.1:" + Ports.Free();
         int[] all = [1, 2, 3];
         await (await ServerProcess.StartAsync(scratch.Data)).DisposeAsync();
-        await RunAsync($"backup --data {scratch.Data} -o {scratch["backup"]}");
+        await RunAsync($"backup --data {scratch.Data} -o {scratch["backup"]} --key-kept-elsewhere");
         File.Copy(scratch["data/signing.key"], machines.Key);
         await Task.WhenAll(all.Select(n =>
             RunAsync($"restore {scratch["backup"]} --replace --after-loss {string.Join(' ', machines[n].Options)}")));

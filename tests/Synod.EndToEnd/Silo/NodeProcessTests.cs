@@ -126,7 +126,7 @@ public sealed class NodeProcessTests
             Assert.Equal(0, await server.StopAsync());
         }
 
-        await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"]]);
+        await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"], "--key-kept-elsewhere"]);
         File.Copy(Path.Combine(scratch.Data, SigningKeyFile.Name), machines.Key);
         await Task.WhenAll(
             Enumerable.Range(1, 3).Select(n => Ok(["restore", scratch["backup"], "--replace", "--nothing-lost", .. machines[n].Options])));
@@ -135,7 +135,7 @@ public sealed class NodeProcessTests
         Assert.Contains("Lovelace", (await RunAsync(machines, "account show ada --ledger bank")).Out, StringComparison.Ordinal);
         await RunAsync(machines, "erase account ada --ledger bank");
         await CliRun.AssertAuditAsync(machines[2].Data);
-        await Ok(["backup", "--data", machines[3].Data, "-o", scratch["second"]]);
+        await Ok(["backup", "--data", machines[3].Data, "-o", scratch["second"], "--key-kept-elsewhere"]);
         Assert.Equal((true, false), (HasName("backup"), HasName("second")));
 
         await FollowedSiloTests.CopyAsync(scratch, machines[1].Url, "http://127.0.0.1:" + Ports.Free());
@@ -168,7 +168,7 @@ public sealed class NodeProcessTests
         await using var nodes = ProcessCluster.OfNodes(scratch.Root);
         await using (await ServerProcess.StartAsync(scratch.Data, firstKey))
         {
-            await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"]]);
+            await Ok(["backup", "--data", scratch.Data, "-o", scratch["backup"], "--key-kept-elsewhere"]);
         }
 
         File.Copy(Path.Combine(scratch.Data, SigningKeyFile.Name), nodes.Key);

@@ -59,7 +59,7 @@ public sealed class WaysInTests : IDisposable
     public async Task No_way_opens_by_a_restore()
     {
         await CreateLockedStoreAsync();
-        await OkAsync("backup", "--data", _scratch.Data, "-o", _scratch["backup"]);
+        await OkAsync("backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere");
         await OkAsync("restore", _scratch["backup"], "--data", _scratch["restored"]);
 
         await AssertLockedAsync(_scratch["restored"]);

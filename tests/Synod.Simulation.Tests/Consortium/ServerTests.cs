@@ -162,9 +162,11 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
     private async Task CheckBackupAsync(string list)
     {
         var (backup, blocks) = ($"backup --data {_scratch["acme"]} -o {_scratch["backup"]}", _scratch["backup"]);
-        await RunAsync(backup);
+        var withKey = $"--with-key {_scratch.Write("passphrase", "a rather long passphrase")}";
+        Assert.Contains("but not a member's key", (await CliRun.Of(backup)).Error, StringComparison.Ordinal);
+        await RunAsync($"{backup} {withKey}");
         Assert.True(HasSecret());
-        await RunAsync($"restore {blocks} --data {_scratch["copy"]}");
+        await RunAsync($"restore {blocks} --data {_scratch["copy"]} --replace --after-loss {withKey}");
         await AskAsync(0, "erase transaction acme:1 --ledger trade");
         await RunAsync(backup);
         Assert.False(HasSecret());
@@ -174,7 +176,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         await using var reader = await ServerProcess.StartAsync(_scratch["reader"]);
         Assert.Contains("3.00", await RunAsync($"account show bolt:cash --ledger trade --server {reader.Url}"));
 
-        File.Move(_scratch["acme/acme.key"], _scratch["copy/acme.key"]);
+        Assert.False(File.Exists(_scratch["reader/acme.key"]));
         Directory.Delete(_scratch["acme"], recursive: true);
         Directory.Move(_scratch["copy"], _scratch["acme"]);
         await StartAsync(0);

@@ -56,7 +56,8 @@ internal sealed class FolderObjectStore(string root, CancellationToken cancellat
         var path = Path.Combine(root, name);
         var unfinished = Path.Combine(root, "object.new");
         File.Delete(unfinished);
-        using (var file = DurableFile.CreateNew(unfinished, path, secret: name == SigningKeyFile.Name))
+        var isKey = name == SigningKeyFile.Name || name.StartsWith(SavedMemberKeys.Prefix, StringComparison.Ordinal);
+        using (var file = DurableFile.CreateNew(unfinished, path, secret: isKey))
         {
             FileOwner.HideFromOthers(unfinished);
             DurableFile.Write(file.SafeFileHandle, bytes, 0);
