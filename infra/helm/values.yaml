@@ -79,8 +79,10 @@ seLinuxLevel: s0:c165,c654
 # The one revision of the release that may be applied while a pod is not ready. A refused upgrade names the number.
 forceRevision: 0
 
-# There is a CronJob if either `bucket` or `claim` is set.
+# A CronJob backs up the ledgers and the API keys, but not the signing key. Set one of `bucket`, `claim` and `none`.
 backup:
+  # True to run without this job, for trying out or if you make backups in another way. `bucket` and `claim` override it.
+  none: false
   # An existing bucket, s3://BUCKET or azure://CONTAINER, optionally with a prefix.
   bucket: ''
   # The URL of an S3 server other than Amazon's.
@@ -97,8 +99,6 @@ backup:
   schedule: '0 * * * *'
   # The backup's folder in the bucket or on the volume. A restored service needs a new one.
   folder: ledgers
-  # Saves the hashes of the API keys too.
-  withAccess: false
 
 restore:
   # A folder in backup.bucket or on backup.claim, from which empty volumes are filled.

@@ -4,6 +4,10 @@
 {{- if and (or .Values.backup.s3Endpoint .Values.backup.s3Addressing) (not (hasPrefix "s3://" (toString .Values.backup.bucket))) }}
 {{- fail "backup.s3Addressing or backup.s3Endpoint needs a backup.bucket that begins with s3://." }}
 {{- end }}
+{{- /* With restore.folder, the StatefulSet names what is missing. */}}
+{{- if not (or .Values.backup.claim .Values.backup.bucket .Values.backup.none .Values.restore.folder) }}
+{{- fail "Name a place for the backups: set backup.bucket or backup.claim. To run without the backup job, set backup.none=true." }}
+{{- end }}
 {{- if or .Values.backup.claim .Values.backup.bucket }}
 {{- if eq .Values.backup.folder .Values.restore.folder }}
 {{- fail "Name a new backup.folder: the one that is restored stays as it is." }}
@@ -68,8 +72,9 @@ spec:
                 {{- end }}
                 - -o
                 {{- include "synod.placeArgs" (list .Values.backup .Values.backup.folder) | nindent 16 }}
-                {{- if .Values.backup.withAccess }}
-                - --with-access
+                {{- if not $postgres }}
+                {{- /* A restore leaves a copy of the secret's key on the volume. */}}
+                - --key-kept-elsewhere
                 {{- end }}
               {{- include "synod.container" . | nindent 14 }}
                 {{- if .Values.backup.claim }}

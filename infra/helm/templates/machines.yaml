@@ -123,6 +123,10 @@ spec:
             {{- if .Values.tlsSecret }}
             - { name: tls, mountPath: /etc/synod/tls, readOnly: true }
             {{- end }}
+            {{- if and .Values.restore.folder .Values.backup.claim }}
+            {{- /* For "synod key import". */}}
+            - { name: backup, mountPath: /backup, readOnly: true }
+            {{- end }}
           ports:
             - { name: {{ $scheme }}, containerPort: {{ include "synod.apiPort" . }} }
           resources: {{ toJson .Values.resources }}

@@ -16,7 +16,8 @@ internal sealed record Chart(JsonNode[] Objects)
 
     public static async Task<Chart> RenderFromAsync(string folder, params string[] options)
     {
-        const string Line = "helm template synod \"$@\" --namespace books | kubectl annotate --local -f - read=yes -o json";
+        const string Line =
+            "helm template synod --set backup.none=true \"$@\" --namespace books | kubectl annotate --local -f - read=yes -o json";
         using var json = new MemoryStream(
             Encoding.UTF8.GetBytes(await Tool.RunAsync("bash", ["-o", "pipefail", "-c", Line, "bash", folder, .. options])));
         return new Chart((await JsonSerializer.DeserializeAsyncEnumerable<JsonNode>(json, topLevelValues: true).ToArrayAsync())!);

@@ -46,19 +46,20 @@ public sealed class ChartTests : IDisposable
         foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything, Bucket, Silos })
         {
             await RunAsync(
-                $"helm lint --strict \"$CHART\" --set '{values}'; helm template {new string('a', 45)} \"$CHART\" --set '{values}' "
+                $"helm lint --strict \"$CHART\" --set 'backup.none=true,{values}'; "
+                + $"helm template {new string('a', 45)} \"$CHART\" --set 'backup.none=true,{values}' "
                 + "| kubectl create -n books -f - --dry-run=server --validate=strict --warnings-as-errors");
         }
 
-        await RunAsync("helm install synod \"$CHART\" -n books");
+        await RunAsync("helm install synod \"$CHART\" -n books --set backup.none=true");
         await AssertUpgradesNeedAllPodsAsync();
-        var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set machines=1"));
+        var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set backup.none=true,machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
 
         // Silos have no quorum to lose, but must not turn into machines with an empty store.
         await RunAsync($"helm install silos \"$CHART\" -n books --set '{Silos}'");
         await RunAsync("helm upgrade silos \"$CHART\" -n books --reuse-values --set postgres.silos=2");
-        (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade silos \"$CHART\" -n books --reset-values"));
+        (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade silos \"$CHART\" -n books --reset-values --set backup.none=true"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
     }
 
@@ -73,7 +74,7 @@ public sealed class ChartTests : IDisposable
         _scratch.Write("notes.yaml", """notes: {{ include "synod/templates/NOTES.txt" . | quote }}""");
         await RunAsync("cp -r \"$CHART\" chart; cp notes.yaml chart/templates");
 
-        var notes = await Tool.RunAsync("helm", "template", _scratch["chart"], "--set", values, "--show-only", "templates/notes.yaml");
+        var notes = await RunAsync($"helm template chart --set backup.none=true,{values} --show-only templates/notes.yaml");
         var chart = await Chart.RenderAsync("--set", values);
 
         Assert.Equal(limit, chart.Machines.Items("template.spec.containers").Single().Text("resources.limits.memory"));
@@ -103,7 +104,7 @@ public sealed class ChartTests : IDisposable
     public async Task The_commands_of_silos_and_of_their_backup_work_on_Postgres()
     {
         await using var server = await PostgresServer.CreateAsync();
-        var chart = await Chart.RenderAsync("--set", "postgres.secret=db,backup.claim=b,backup.withAccess=true");
+        var chart = await Chart.RenderAsync("--set", "postgres.secret=db,backup.claim=b");
         _scratch.Write("url", server.Url + "\n");
         _scratch.Write("first-key", new string('a', 64));
         await CliRun.Of(["signing-key", "create", _scratch["signing.key"]]);
@@ -205,12 +206,12 @@ public sealed class ChartTests : IDisposable
     }
 
     [FactIf(Has.Kubernetes)]
-    public async Task The_backup_job_saves_the_API_keys_on_request()
+    public async Task The_backup_job_leaves_the_signing_key_to_the_secret_and_takes_the_former_value_withAccess()
     {
         var chart = await Chart.RenderAsync("--set", "backup.claim=b,backup.withAccess=true");
         var job = chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec").Items("containers").Single();
 
-        Assert.Equal("backup --data /app/data -o /backup/ledgers --with-access", string.Join(' ', job.Words("args")));
+        Assert.Equal("backup --data /app/data -o /backup/ledgers --key-kept-elsewhere", string.Join(' ', job.Words("args")));
     }
 
     [FactIf(Has.Kubernetes)]
@@ -221,7 +222,7 @@ public sealed class ChartTests : IDisposable
         var (backup, restore) = (job.Items("containers").Single(), machine.Items("initContainers").Single());
 
         Assert.Equal(
-            "backup --data /app/data -o s3://books/eu/ledgers --s3-endpoint https://s3.example --s3-addressing host",
+            "backup --data /app/data -o s3://books/eu/ledgers --s3-endpoint https://s3.example --s3-addressing host --key-kept-elsewhere",
             string.Join(' ', backup.Words("args")));
         Assert.Equal(
             "s3://books/eu/old --s3-endpoint https://s3.example --s3-addressing host --replace",
@@ -232,6 +233,7 @@ public sealed class ChartTests : IDisposable
     }
 
     [TheoryIf(Has.Kubernetes)]
+    [InlineData("synod", "backup.none=true")]
     [InlineData("synod --set machines=2", "machines")]
     [InlineData("synod --set replicas=3", "replicas")]
     [InlineData("synod --set restore.folder=old", "backup.claim")]
@@ -239,11 +241,11 @@ public sealed class ChartTests : IDisposable
     [InlineData("synod --set backup.claim=b,backup.bucket=s3://books", "not both")]
     [InlineData("synod --set backup.bucket=gs://books", "bucket")]
     [InlineData("synod --set backup.bucket=azure://books,backup.s3Endpoint=https://s3.example", "begins with s3://")]
-    [InlineData("synod --set postgres.secret=postgres://db/books", "Put the URL into that secret")]
+    [InlineData("synod --set backup.none=true,postgres.secret=postgres://db/books", "Put the URL into that secret")]
     [InlineData("synod --set postgres.secret=db,restore.folder=old,backup.claim=b", "synod restore --store")]
     [InlineData("synod --set maxFormat=10", "11")]
-    [InlineData("synod --set tlsSecret=tls,prometheus.secret=metrics", "prometheus.tlsConfig.serverName")]
-    [InlineData("my.books", "The release's name")]
+    [InlineData("synod --set backup.none=true,tlsSecret=tls,prometheus.secret=metrics", "prometheus.tlsConfig.serverName")]
+    [InlineData("my.books --set backup.none=true", "The release's name")]
     public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)
     {
         var (exitCode, _, error) = await Tool.TryAsync(Line($"helm template {arguments} \"$CHART\""));
