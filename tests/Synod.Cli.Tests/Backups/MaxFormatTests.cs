@@ -45,7 +45,7 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(server.Url, "store raise-format");
         await CreateAsync("new");
         await RunAsync(server.Url, "ledger create old");
-        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --data {_scratch.Data}");
+        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         await RunAsync(server.Url, $"restore {_scratch["backup"]} --data {_scratch["restored"]} --ledger new");
         await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
 

@@ -186,7 +186,7 @@ public sealed class TimelineTests : IDisposable
     public async Task A_script_that_does_not_say_whether_blocks_were_lost_restores_nothing()
     {
         await (await ServeAsync("data")).DisposeAsync();
-        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]}");
+        await RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
 
         await AssertRefusedAsync(RestoreLine("backup", "again"), "Give either --after-loss or --nothing-lost.", ExitCode.Usage);
 
