@@ -154,7 +154,7 @@ public sealed class BackupTests : IDisposable
         await using var other = await RunningServer.StartAsync(_directory["other"]);
 
         var run = await CliRun.Of(
-            ["restore", Folder, "--data", _directory["new"], "--replace", "--after-loss", "--key", Path.Combine(other.Data, "signing.key")]);
+            ["restore", Folder, "--data", _directory["new"], "--replace", "--after-loss", "--key", $"{other.Data}/signing.key"]);
 
         Assert.Equal(ExitCode.Usage, run.Code);
         Assert.Contains("which signs the ledgers of the backup", run.Error, StringComparison.Ordinal);

@@ -59,7 +59,8 @@ public sealed class S3ServerTests : BackedUpBank
     {
         await using var bucket = await MockS3.StartAsync(S3Habit.OneRegion);
         await File.WriteAllTextAsync(Files["config"], "[profile books]\nregion = north-2\n");
-        var start = ServerProcess.Program("synod.dll", ["backup", "--data", Data, "-o", "s3://books", "--s3-endpoint", bucket.Url]);
+        var start = ServerProcess.Program(
+            "synod.dll", ["backup", "--data", Data, "-o", "s3://books", "--key-kept-elsewhere", "--s3-endpoint", bucket.Url]);
         start.Environment.Remove("AWS_REGION");
         (start.Environment["AWS_ACCESS_KEY_ID"], start.Environment["AWS_SECRET_ACCESS_KEY"]) = ("tests", "tests");
         (start.Environment["AWS_CONFIG_FILE"], start.Environment["AWS_PROFILE"]) = (Files["config"], "books");
@@ -89,7 +90,8 @@ public sealed class S3ServerTests : BackedUpBank
         Files.Write(
             ".aws/sso/cache/293abb6b76d7791c0732cc517d38c4b5c734b87f.json",
             """{"startUrl":"https://acme.example/start","region":"us-east-1","accessToken":"token","expiresAt":"2099-01-01T00:00:00Z"}""");
-        var start = ServerProcess.Program("synod.dll", ["backup", "--data", Data, "-o", "s3://books", "--s3-endpoint", bucket.Url]);
+        var start = ServerProcess.Program(
+            "synod.dll", ["backup", "--data", Data, "-o", "s3://books", "--key-kept-elsewhere", "--s3-endpoint", bucket.Url]);
         start.Environment.Keys.Where(name => name.StartsWith("AWS_", StringComparison.Ordinal)).ToList()
             .ForEach(name => start.Environment.Remove(name));
         start.Environment["HOME"] = Files.Root;

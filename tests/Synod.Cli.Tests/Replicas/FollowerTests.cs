@@ -337,7 +337,8 @@ public sealed class FollowerTests : IDisposable
         }
 
         await AssertRefusedAsync($"serve --data {Copy} --urls http://127.0.0.1:0", "is a read replica's directory");
-        await AssertRefusedAsync($"promote --data {Copy} --nothing-lost --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
+        await AssertRefusedAsync(
+            $"promote --data {Copy} --nothing-lost --key {Path.Combine(Copy, "signing.key")}", "does not have the key");
         Assert.Matches(@"bank/0 +5 +20", (await RunAsync("", $"promote --data {Copy} --nothing-lost --key {key}")).Out);
         await using (var promoted = await ServerProcess.StartAsync(Copy, "--urls", url))
         {
