@@ -56,7 +56,7 @@ public sealed partial class BlockDraft
 
     /// <summary>
     /// Expires the due reservation that a command names, due reservations on the accounts that it reads, and the due refunds of a
-    /// transaction that it refunds.
+    /// transaction that it refunds. If that transaction is scheduled and due, it is posted.
     /// </summary>
     /// <returns>False if the block has no room for that.</returns>
     private bool TryExpireFor(Command command, History history)
@@ -64,7 +64,9 @@ public sealed partial class BlockDraft
         var asked = (command as DecideTransaction)?.Transaction ?? command;
         if (asked is ReverseTransaction reverse)
         {
-            return Overlay.Find(reverse.Reverses, history)?.PendingRefunds.All(TryExpireIfDue) ?? true;
+            return Overlay.Pendings.TryGetOpen(reverse.Reverses, out var original) && original.PostsWhenDue
+                ? TryExpireIfDue(original.Id)
+                : Overlay.Find(reverse.Reverses, history)?.PendingRefunds.All(TryExpireIfDue) ?? true;
         }
 
         if (asked is SubmitTransaction { Replaces: { } replaced } && !TryExpireIfDue(replaced))
@@ -110,7 +112,7 @@ public sealed partial class BlockDraft
 
     /// <summary>
     /// Stages an entry. Begins a day if the entry needs one. While an account lacks funds or room in its limits that due reservations
-    /// hold, expires some of them and tries again.
+    /// hold, expires some of them and tries again. Due scheduled payments to an account that lacks funds are posted in the same way.
     /// </summary>
     /// <param name="refusal">The rule that refuses it; null if it is accepted.</param>
     /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
@@ -124,13 +126,14 @@ public sealed partial class BlockDraft
                 return TryAppendWithoutAuthor(day) && TryStage(command, entry, release, frozen, out refusal);
             }
 
-            if (refusal is null || _isNothingDue || Overlay.Lacking is not { } side)
+            if (refusal is null || _isNothingDue)
             {
                 return true;
             }
 
             var count = 0;
-            while (count < limit && Overlay.Pendings.FirstDueOf(side, Timestamp) is { } reservation)
+            var held = Overlay.Lacking;
+            while (count < limit && FirstDueFor(refusal, held) is { } reservation)
             {
                 if (_expiriesLeft == 0 || !TryExpire(reservation))
                 {
@@ -146,6 +149,24 @@ public sealed partial class BlockDraft
                 return true;
             }
         }
+    }
+
+    /// <summary>The first due reservation whose end may lift a refusal; null for none.</summary>
+    /// <param name="held">The side of an account whose reservations may have caused the refusal; null for none.</param>
+    private Reservation? FirstDueFor(Refusal refusal, AccountSide? held)
+    {
+        if (held is { } side && Overlay.Pendings.FirstDueOf(side, Timestamp) is { } holding)
+        {
+            return holding;
+        }
+
+        if (refusal is not { Code: RefusalCode.InsufficientFunds, Lacking: { } payer } || !Overlay.Accounts.TryGet(payer, out var account))
+        {
+            return null;
+        }
+
+        var income = new AccountSide(payer, IsDebit: account.NormalSide == NormalSide.Debit);
+        return Overlay.Pendings.FirstDueOf(income, Timestamp, onlyScheduled: true);
     }
 
     /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>

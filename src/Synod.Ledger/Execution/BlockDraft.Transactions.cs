@@ -135,9 +135,9 @@ public sealed partial class BlockDraft
 
         if (Post(transactions, number, effectiveAt, out var accounts) is { } refusal)
         {
-            if (!_isNothingDue && _before is null && Overlay.Lacking is not null)
+            if (!_isNothingDue && _before is null && FirstDueFor(refusal, Overlay.Lacking) is not null)
             {
-                // Due reservations may hold the missing amount.
+                // Due reservations may hold or bring the missing amount.
                 return TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
             }
 

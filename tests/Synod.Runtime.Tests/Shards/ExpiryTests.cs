@@ -50,6 +50,23 @@ public class ExpiryTests
         Assert.InRange(await PendingAsync(server, "b", then), 1UL, 499UL);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_payee_on_any_shard_spends_a_scheduled_payment_from_behind_a_backlog(int shard)
+    {
+        await using var bank = await ShardedBank.StartAsync(options: new ShardOptions { ExpiriesPerBlock = 1 });
+        var (employer, other) = (ShardedBank.On(0, 0), ShardedBank.On(0, 3));
+        var (payee, landlord) = (ShardedBank.On(shard, 1), ShardedBank.On(shard, 2));
+        var payday = new PendingTerms { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(1)) };
+        await bank.Ledger.SubmitAsync(
+            [.. Enumerable.Range(0, 2_000).Select(i => ShardedBank.Pay($"s{i}", payday, (employer, other, 1)))], default);
+        await bank.SubmitAsync(ShardedBank.Pay("salary", payday, (employer, payee, 5)));
+        bank.Time.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(ShardedBank.Pay("rent", null, (payee, landlord, 5))));
+    }
+
     [Fact]
     public async Task A_command_that_waits_for_many_expiries_does_not_delay_others()
     {

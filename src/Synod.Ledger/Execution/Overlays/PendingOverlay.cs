@@ -9,7 +9,7 @@ internal sealed class PendingOverlay(PendingBook pendings)
     private readonly List<PendingDraft> _touched = [];
 
     // For each account side, the current position of the search for due reservations.
-    private readonly Dictionary<AccountSide, IEnumerator<Reservation>> _searches = [];
+    private readonly Dictionary<(AccountSide Side, bool OnlyScheduled), IEnumerator<Reservation>> _searches = [];
 
     /// <summary>The reservations that the block made, reduced or ended, in the order of first touch.</summary>
     public IReadOnlyList<PendingDraft> Touched => _touched;
@@ -36,12 +36,13 @@ internal sealed class PendingOverlay(PendingBook pendings)
     /// </summary>
     /// <param name="side">The side of the account.</param>
     /// <param name="time">The block's time.</param>
-    public Reservation? FirstDueOf(AccountSide side, Timestamp time)
+    /// <param name="onlyScheduled">True to skip the reservations that are released when they are due.</param>
+    public Reservation? FirstDueOf(AccountSide side, Timestamp time, bool onlyScheduled = false)
     {
-        if (!_searches.TryGetValue(side, out var search))
+        if (!_searches.TryGetValue((side, onlyScheduled), out var search))
         {
-            search = pendings.Of(side).GetEnumerator();
-            _searches.Add(side, search);
+            search = pendings.Of(side).Where(reservation => !onlyScheduled || reservation.PostsWhenDue).GetEnumerator();
+            _searches.Add((side, onlyScheduled), search);
         }
 
         while (search.Current is not { } reservation || !reservation.IsDue(time) || FindEnded(reservation.Id) is not null)

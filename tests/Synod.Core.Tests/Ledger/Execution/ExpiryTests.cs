@@ -65,20 +65,27 @@ public class ExpiryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_scheduled_payment_in_a_backlog_can_be_spent_and_refunded_only_after_its_turn(bool isInColumns)
+    public void A_scheduled_payment_in_a_backlog_is_posted_for_a_payee_who_needs_it(bool isInColumns)
     {
-        var salary = Make.Post("salary", Make.Move("world", "a", 10)) with { Pending = new PendingTerms { PostAt = Make.At(10) } };
-        var rent = Make.Post("rent", Make.Move("a", "b", 10));
-        var refund = Make.Reverse("refund", "salary") with { PastOverdraft = true };
-        _shard.Have(salary).Next(20, expire: false);
+        _shard.Have(Schedule("salary", "a", 10), Schedule("bonus", "a", 10), Schedule("later", "a", 30)).Next(20, expire: false);
 
-        Assert.Equal(RefusalCode.InsufficientFunds, Assert.IsType<Outcome.Refused>(Do(rent, isInColumns)).Why.Code);
-        Assert.Equal(RefusalCode.NotPosted, _shard.Refusal(refund));
-        Assert.True(_shard.Draft.IsEmpty);
+        Assert.IsType<Outcome.Applied>(Do(Make.Post("rent", Make.Move("a", "b", 10)), isInColumns));
+        Assert.Equal("salary", Assert.IsType<PendingPosted>(_shard.Draft.Effects[0].Entry).Id.Value);
+        Assert.Equal(2, _shard.Draft.EntryCount);
 
-        _shard.Next(21);
-        Assert.IsType<Outcome.Applied>(Do(rent, isInColumns));
-        _shard.Have(refund).Commit();
+        var tooMuch = Assert.IsType<Outcome.Refused>(Do(Make.Post("car", Make.Move("a", "b", 11)), isInColumns));
+        Assert.Equal(RefusalCode.InsufficientFunds, tooMuch.Why.Code);
+        _shard.Commit();
+    }
+
+    [Fact]
+    public void A_scheduled_payment_in_a_backlog_is_posted_for_its_refund()
+    {
+        _shard.Have(Schedule("salary", "a", 10), Schedule("later", "a", 30)).Next(20, expire: false);
+
+        Assert.Equal(RefusalCode.NotPosted, _shard.Refusal(Make.Reverse("early", "later")));
+        _shard.Have(Make.Reverse("refund", "salary")).Commit();
+        Assert.Equal(Make.Units(10), _shard.Totals("a").DebitsPosted);
     }
 
     [Fact]
@@ -135,6 +142,9 @@ public class ExpiryTests
         Assert.Equal(all.State.NextExpiry, some.State.NextExpiry);
         return expired;
     }
+
+    private static SubmitTransaction Schedule(string id, string payee, long second) =>
+        Make.Post(id, Make.Move("world", payee, 10)) with { Pending = new PendingTerms { PostAt = Make.At(second) } };
 
     private static string Name(Outcome outcome) => outcome is Outcome.Refused refused ? refused.Why.Detail : outcome.GetType().Name;
 
