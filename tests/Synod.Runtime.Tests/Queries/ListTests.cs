@@ -140,6 +140,28 @@ public class ListTests
         Assert.Null(second.Next);
     }
 
+    [Fact]
+    [Trait("Tier", "Thorough")]
+    public async Task A_list_of_pending_transactions_keeps_its_items_however_many_entries_follow()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await server.SubmitOneAsync(Machine.Pay("older", "world", "a", 1) with { Pending = new PendingTerms(null) });
+        await server.SubmitOneAsync(Machine.Pay("newer", "world", "a", 1) with { Pending = new PendingTerms(null) });
+        var filter = new TransactionFilter { Status = TransactionStatus.Pending };
+        var first = await server.AskAsync(Machine.Bank, new ListTransactions(filter, null, 1), default);
+        await server.SubmitOneAsync(new VoidPending(TransactionId.Parse("older")));
+        foreach (var some in Enumerable.Range(0, 100_000).Select(n => Machine.Pay($"t-{n}", "world", "a", 1)).Chunk(5_000))
+        {
+            await server.SubmitAsync(Machine.Bank, some, default);
+        }
+
+        var next = new ListTransactions(filter with { Heights = first.Heights }, first.Next, 1);
+        var second = await server.AskAsync(Machine.Bank, next, default);
+
+        Assert.Equal(["newer", "older"], first.Transactions.Concat(second.Transactions).Select(view => view.Creation.Id.Value));
+    }
+
     [Theory]
     [Trait("Tier", "Long")]
     [InlineData(1)]

@@ -17,8 +17,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
     private const int MaxSorted = 1_000;
 
     // The most entries that a later page of a list of pending transactions scans. Such a page must include the transactions that have ended
-    // since the first page, and finds them in the entries written since then. If there are more of those entries than this, the ended
-    // transactions are left out.
+    // since the first page, and finds them in the entries written since then. If there are more of those entries than this, the page
+    // scans the older entries instead, as for any other status.
     private const ulong MaxNewerEntries = 100_000;
 
     /// <summary>
@@ -324,14 +324,14 @@ internal sealed partial class TransactionLists(ShardReads shard)
 
     /// <summary>
     /// Returns the ids of the transactions that were pending when the tree had <paramref name="size"/> entries, possibly with extra ones.
-    /// Returns null if too many transactions are pending.
+    /// Returns null if too many transactions are pending, or too many entries are newer.
     /// </summary>
     private async ValueTask<IReadOnlyCollection<TransactionId>?> FewPendingAsync(ulong size, CancellationToken cancellationToken)
     {
         var (pending, now) = shard.Read(s => (s.PendingIds.Count <= ShardReads.MaxLookedAt ? s.PendingIds.ToHashSet() : null, s.TreeSize));
         if (pending is null || now > size + MaxNewerEntries)
         {
-            return pending;
+            return null;
         }
 
         for (var entry = size; entry < now; entry++)
