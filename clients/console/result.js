@@ -9,6 +9,9 @@ import { sumsOf } from './trial.js';
 // More groups of unnamed accounts than this are one line.
 const MOST_UNNAMED = 100;
 
+// The most ids of one request.
+const MOST_IDS = 100;
+
 /** @typedef {{group: string, amount: bigint}} Line */
 
 /**
@@ -25,7 +28,7 @@ export async function readReports(page, dates, chart) {
   }
 
   // A year-end entry that is posted between the two lists may or may not be in the sums.
-  const readYearEnd = () => allTransactions(page.ledger.name, { ...dates, 'metadata.year-end': 'true', order: 'effective' });
+  const readYearEnd = () => yearEndEntries(page.ledger.name, dates);
   let before, sums, entries = await readYearEnd();
   do {
     [before, sums, entries] = [entries, await sumsOf(page, { ...dates, under }, [1]), await readYearEnd()];
@@ -46,6 +49,30 @@ export async function readReports(page, dates, chart) {
       }))),
     })),
   };
+}
+
+/**
+ * A period's year-end entries, newest first. Such an entry has the metadata, or reverses another one, which may be of an earlier period.
+ * @param {string} ledger
+ * @param {Query} dates
+ */
+async function yearEndEntries(ledger, dates) {
+  const all = new Map((await allTransactions(ledger, { 'metadata.year-end': 'true' })).map(one => [one.id, one]));
+
+  // The loop also visits the entries that it adds.
+  for (const { reversals } of all.values()) {
+    for (const id of reversals.filter(one => !all.has(one))) {
+      (await allTransactions(ledger, { id })).forEach(one => all.set(one.id, one));
+    }
+  }
+
+  // The service knows when the period begins in the ledger's time zone.
+  const [ids, ofPeriod] = [[...all.keys()], /** @type {Api.Transaction[]} */ ([])];
+  for (let first = 0; first < ids.length; first += MOST_IDS) {
+    ofPeriod.push(...await allTransactions(ledger, { ...dates, id: ids.slice(first, first + MOST_IDS), order: 'effective' }));
+  }
+
+  return ofPeriod.sort((a, b) => Date.parse(b.effectiveAt ?? '') - Date.parse(a.effectiveAt ?? ''));
 }
 
 /** @param {Line[]} lines */

@@ -3,22 +3,32 @@ using System.Text;
 
 namespace Synod.Client;
 
-/// <summary>The transactions of a period that have the metadata <c>year-end=true</c>, with their posted transfers.</summary>
+/// <summary>
+/// The year-end entries of a period, with their posted transfers. A year-end entry has the metadata <c>year-end=true</c>, or reverses
+/// another one, which may be of an earlier period.
+/// </summary>
 internal sealed class YearEndEntries
 {
+    // The most ids of one query.
+    private const int MaxIds = 100;
+
     private static readonly Metadata Mark = Metadata.TryCreate([new("year-end", "true")], out var mark, out var problem)
         ? mark
         : throw new InvalidOperationException(problem);
 
-    // The newest date first.
+    // The oldest date first.
     private readonly List<(TransactionId Id, Transfer Transfer, Asset Asset)> _posted = [];
 
     public static async Task<YearEndEntries> ReadAsync(
         ISynodClient client, LedgerName ledger, LedgerPeriod period, CancellationToken cancellationToken)
     {
         var entries = new YearEndEntries();
-        var query = new TransactionQuery { Metadata = Mark, EffectiveFrom = period.From, EffectiveBefore = period.Before };
-        await foreach (var entry in client.ListTransactionsAsync(ledger, query, cancellationToken: cancellationToken))
+        var ofPeriod =
+            from entry in await ReadAllAsync(client, ledger, cancellationToken)
+            where entry.EffectiveAt >= period.From && (period.Before is null || entry.EffectiveAt < period.Before)
+            orderby entry.EffectiveAt, entry.Shard, entry.Index
+            select entry;
+        foreach (var entry in ofPeriod)
         {
             var transfers = entry.Resolution?.Transfers ?? entry.Transfers;
             for (var i = 0; i < transfers.Count; i++)
@@ -34,7 +44,7 @@ internal sealed class YearEndEntries
 
     /// <summary>The entries that move an asset, oldest first.</summary>
     public IReadOnlyList<TransactionId> IdsOf(Asset asset) =>
-        [.. _posted.Where(posted => posted.Asset == asset).Select(posted => posted.Id).Distinct().Reverse()];
+        [.. _posted.Where(posted => posted.Asset == asset).Select(posted => posted.Id).Distinct()];
 
     /// <summary>The sums of the period without these entries.</summary>
     /// <param name="sums">The sums with them.</param>
@@ -53,5 +63,28 @@ internal sealed class YearEndEntries
         ILookup<(string, Asset), BigInteger> ByGroup(Func<Transfer, AccountId> side) => _posted.ToLookup(
             posted => (Encoding.ASCII.GetString(AccountSum.GroupOf(side(posted.Transfer).AsSpan(), parts, under)), posted.Asset),
             posted => (BigInteger)posted.Transfer.Amount.Value);
+    }
+
+    private static async Task<IEnumerable<TransactionDetails>> ReadAllAsync(
+        ISynodClient client, LedgerName ledger, CancellationToken cancellationToken)
+    {
+        var all = new Dictionary<TransactionId, TransactionDetails>();
+        var queries = new Queue<TransactionQuery>([new TransactionQuery { Metadata = Mark }]);
+        while (queries.TryDequeue(out var query))
+        {
+            var reversals = new List<TransactionId>();
+            await foreach (var entry in client.ListTransactionsAsync(ledger, query, cancellationToken: cancellationToken))
+            {
+                all[entry.Id] = entry;
+                reversals.AddRange(entry.Reversals);
+            }
+
+            foreach (var ids in reversals.Except(all.Keys).Chunk(MaxIds))
+            {
+                queries.Enqueue(new TransactionQuery { Ids = ids });
+            }
+        }
+
+        return all.Values;
     }
 }

@@ -69,7 +69,7 @@ public sealed record FinancialReport(
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger CreditSide => Liabilities.Total + Equity.Total + EarlierResults + Result + UnnamedCredits.Total;
 
-    /// <summary>The period's transactions with the metadata <c>year-end=true</c>, oldest first. The report leaves them out.</summary>
+    /// <summary>The period's transactions with <c>year-end=true</c> and their reversals, oldest first. The report omits them.</summary>
     public IReadOnlyList<TransactionId> YearEnd { get; init => field = value ?? []; } = [];
 
     /// <summary>The report of one asset.</summary>

@@ -27,6 +27,18 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task The_reversals_of_a_year_end_entry_change_no_year_s_result() => RunAsync(async bank =>
+    {
+        await bank.PayAsync("my:sale", 900, Bank.Dated("2024-06-01")).Is(201);
+        await bank.PayAsync("my:end", 900, YearEnd, "my:ada", "my:bob").Is(201);
+        await bank.PostAsync("transactions/my:end/reverse", """{"id": "my:undo", "effectiveAt": "2024-12-31T12:00:00Z"}""").Is(201);
+        await bank.PostAsync("transactions/my:undo/reverse", """{"id": "my:redo", "effectiveAt": "2025-01-02"}""").Is(201);
+
+        Assert.Equal("result 900, earlier 0, unnamed 0 without my:end my:undo", await ReportAsync(bank, "2024"));
+        Assert.Equal("result 0, earlier 900, unnamed 0 without my:redo", await ReportAsync(bank, "2025"));
+    });
+
+    [ContractFact]
     public Task A_year_end_entry_during_a_report_does_not_change_its_result() => RunAsync(async bank =>
     {
         await bank.PayAsync("my:sale", 1000, Bank.Dated("2024-06-01")).Is(201);
