@@ -19,7 +19,7 @@ public static class SynodLedgerServices
     /// <summary>Adds ledgers with the options in the section <c>Synod</c> of the configuration. An unknown key there is refused.</summary>
     /// <param name="services">The application's services.</param>
     public static IServiceCollection AddSynodLedger(this IServiceCollection services) =>
-        Add(services, provider => Read(SectionOf(provider), refusesUnknown: true));
+        Add(services, provider => Read(SectionOf(provider)));
 
     /// <summary>Adds ledgers with the options in a section of the configuration. An unknown key there is refused.</summary>
     /// <param name="services">The application's services.</param>
@@ -27,12 +27,12 @@ public static class SynodLedgerServices
     public static IServiceCollection AddSynodLedger(this IServiceCollection services, IConfiguration section)
     {
         ArgumentNullException.ThrowIfNull(section);
-        return Add(services, _ => Read(section, refusesUnknown: true));
+        return Add(services, _ => Read(section));
     }
 
     /// <summary>
-    /// Adds the ledgers of a directory. The other options come from the section <c>Synod</c> of the configuration, which may also have
-    /// keys of the application's own.
+    /// Adds the ledgers of a directory. The other options come from the section <c>Synod</c> of the configuration. An unknown key there
+    /// is refused, and so is a <c>Data</c> that names another directory.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="data">The directory that holds the ledgers; made if it is missing.</param>
@@ -40,7 +40,7 @@ public static class SynodLedgerServices
     public static IServiceCollection AddSynodLedger(this IServiceCollection services, string data = "./data")
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(data);
-        return Add(services, provider => Read(SectionOf(provider), refusesUnknown: false) with { Data = data });
+        return Add(services, provider => ReadBeside(data, SectionOf(provider)));
     }
 
     /// <summary>Adds ledgers with options from code. The configuration is not read.</summary>
@@ -98,10 +98,23 @@ public static class SynodLedgerServices
     private static IConfigurationSection? SectionOf(IServiceProvider provider) =>
         provider.GetService<IConfiguration>()?.GetSection(SynodLedgerOptions.Section);
 
-    private static SynodLedgerOptions Read(IConfiguration? section, bool refusesUnknown)
+    private static SynodLedgerOptions ReadBeside(string data, IConfiguration? section)
+    {
+        var configured = section?[nameof(SynodLedgerOptions.Data)];
+        if (!string.IsNullOrWhiteSpace(configured) && Path.GetRelativePath(data, configured) != ".")
+        {
+            throw new InvalidOperationException(
+                $"Synod:Data is '{configured}', but the application calls AddSynodLedger(\"{data}\"). Remove the setting to keep the "
+                + $"ledgers in '{data}', or call AddSynodLedger() without a directory to use the setting.");
+        }
+
+        return Read(section) with { Data = data };
+    }
+
+    private static SynodLedgerOptions Read(IConfiguration? section)
     {
         var options = new SynodLedgerOptions();
-        section?.Bind(options, binder => binder.ErrorOnUnknownConfiguration = refusesUnknown);
+        section?.Bind(options, binder => binder.ErrorOnUnknownConfiguration = true);
         return options;
     }
 }

@@ -67,13 +67,27 @@ public sealed class OptionsTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_in_code_wins_and_leaves_other_keys_to_the_application()
+    public void A_directory_in_code_takes_the_other_options_from_the_section()
     {
-        using var host = Build("\"Acceptors\": 3, \"Address\": \"elsewhere\"", services => services.AddSynodLedger("./mine"));
+        var same = Path.GetRelativePath(".", Data) + "/";
+        using var host = Build("\"Acceptors\": 3", services => services.AddSynodLedger(same));
 
         var options = host.Services.GetRequiredService<IOptions<SynodLedgerOptions>>().Value;
 
-        Assert.Equal(("./mine", 3), (options.Data, options.Acceptors));
+        Assert.Equal((same, 3), (options.Data, options.Acceptors));
+    }
+
+    [Theory]
+    [InlineData("data", "\"MustExists\": true", "'MustExists'")]
+    [InlineData("other", "", "Synod:Data is")]
+    public async Task A_directory_in_code_hides_no_setting(string directory, string values, string expected)
+    {
+        using var host = Build(values, services => services.AddSynodLedger(Path.Combine(_root, directory)));
+
+        var refused = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
+
+        Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetDirectories(_root));
     }
 
     [Fact]
