@@ -33,7 +33,7 @@ def follow(db: sqlite3.Connection, books: Ledger) -> None:
     """Applies each event exactly once."""
     while True:
         [cursor] = db.execute("select cursor from progress").fetchone()
-        for event in books.events(after=cursor, kind=["posted"]):
+        for event in books.events(after=cursor, kind=["posted", "pending-posted"]):
             with db:
                 if not db.execute("update progress set cursor = ? where cursor = ?", (event.cursor, cursor)).rowcount:
                     break  # Another process is ahead. Start again from its cursor.
