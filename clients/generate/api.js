@@ -52,6 +52,9 @@ const DOCS = {
 // The API also takes these ids from a header. The clients do not.
 const NEEDS_ID = ['TransactionRequest', 'ReverseRequest', 'ReverseItem'];
 
+// Parameters whose `false` differs from their absence.
+const FALSE_IS_SENT = ['TransactionFilter.reversed', 'TransactionFilter.postedAmounts'];
+
 const FORMATS = { amount: 'amount', 'signed-amount': 'amount', overdraft: 'overdraft', 'date-time': 'time', 'ledger-time': 'when' };
 
 // Answers that are 201 when they are new.
@@ -116,9 +119,13 @@ class Reader {
     if (!this.models.has(name)) {
       const fields = Object.entries(schema.properties).map(([field, value]) => {
         const type = this.typeOf(value, `${name}.${field}`, role);
+        const isRequired = schema.required?.includes(field) ?? false;
+
+        // Leaving such a field out means "all" or "no limit", so a language's zero value must not do that. False is a value of its own.
+        const refusesNull = role === 'request' && !isRequired && !type.isNullable && type.kind !== 'boolean';
         return field === 'id' && NEEDS_ID.includes(name)
           ? { name: field, type: { kind: 'string' }, isRequired: true, doc: 'Chosen by the caller. It makes a repeat harmless.' }
-          : { name: field, type, isRequired: schema.required?.includes(field) ?? false, doc: value.description };
+          : { name: field, type, isRequired, refusesNull, doc: value.description };
       });
       this.models.set(
         name, { name, role, fields, doc: schema.description, isBody: BODIES.includes(name), isWritten: WRITTEN.includes(name) });
@@ -130,8 +137,7 @@ class Reader {
 
 function scalarOf(type, schema, place, role) {
   if (type === 'boolean' || schema.enum?.join() === 'true,false') {
-    // `reversed=false` is a filter too.
-    return { kind: 'boolean', isZeroValid: place === 'TransactionFilter.reversed' };
+    return { kind: 'boolean', isZeroValid: FALSE_IS_SENT.includes(place) };
   }
 
   if (type === 'integer') {

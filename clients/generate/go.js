@@ -7,6 +7,9 @@ const SCALARS = {
   union: 'string',
 };
 
+// Go's Sunday is 0, which the service must get to refuse it.
+const SENDS_ZERO = ['DebitLimit.startDay'];
+
 // Go has no unions, so transfer.go has one type for both.
 const isTransfer = name => name === 'Transfer' || name === 'TransferRequest';
 
@@ -33,7 +36,9 @@ function structOf({ name, doc, fields, isWritten }) {
     const text = `${field.doc ?? ''}${values ? ` Values: ${values.join(', ')}.` : ''}`;
     const isOptional = !field.isRequired || field.type.isNullable;
     const goName = pascal(field.name).replace(/(Id|Url)$/, word => word.toUpperCase());
-    return `${comment(text, '\t')}\t${goName} ${typeOf(field.type, isOptional)} \`json:"${field.name}${isOptional ? ',omitzero' : ''}"\`\n`;
+    const sendsZero = field.refusesNull || SENDS_ZERO.includes(`${name}.${field.name}`);
+    const type = sendsZero ? `*${typeOf(field.type)}` : typeOf(field.type, isOptional);
+    return `${comment(text, '\t')}\t${goName} ${type} \`json:"${field.name}${isOptional ? ',omitzero' : ''}"\`\n`;
   });
   return `${comment(`${name}: ${doc ?? 'A part of the API.'}`, '')}type ${name} struct {\n${lines.join('\n')}}\n`;
 }

@@ -29,9 +29,9 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal, TypedDict
 
-from ._values import Amount, When
+from ._values import OMITTED, Amount, Omitted, When
 
-${exported(['Amount', 'When', ...classes.map(model => model.name)])}
+${exported(['Amount', 'OMITTED', 'Omitted', 'When', ...classes.map(model => model.name)])}
 
 ${classes.map(classOf).join('\n\n')}`;
 }
@@ -68,8 +68,9 @@ const optionsOf = ({ name, fields }) => ({
 
 function classOf({ name, doc, role, fields, isWritten }) {
   const lines = [...fields, ...isWritten ? [isNew] : []].map(field => {
-    const type = typeOf({ ...field.type, isNullable: field.type.isNullable || !field.isRequired }, role);
-    const value = field === isNew ? ' = False' : field.isRequired || role === 'query' ? '' : ' = None';
+    const type = typeOf({ ...field.type, isNullable: field.type.isNullable || !(field.isRequired || field.refusesNull) }, role);
+    const absent = field.refusesNull ? ' | Omitted = OMITTED' : ' = None';
+    const value = field === isNew ? ' = False' : field.isRequired || role === 'query' ? '' : absent;
     const declaration = DECLARATIONS[`${name}.${field.name}`] ?? type + value;
     return `    ${snake(field.name)}: ${declaration}\n${docstring(field.doc)}`;
   });

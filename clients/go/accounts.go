@@ -53,7 +53,11 @@ func (l *Ledger) ChangeAccount(ctx context.Context, id string, change AccountCha
 
 // Limit returns the limit's terms without its use, so that a change of one limit can send the others back.
 func (u DebitLimitUsage) Limit() DebitLimit {
-	return DebitLimit{Per: u.Per, Amount: u.Amount, StartDay: u.StartDay, WarnAtPercent: u.WarnAtPercent}
+	limit := DebitLimit{Per: u.Per, Amount: u.Amount, WarnAtPercent: u.WarnAtPercent}
+	if u.StartDay != 0 {
+		limit.StartDay = &u.StartDay
+	}
+	return limit
 }
 
 // Entries yields all lines of an account's statement, newest first by default.

@@ -14,6 +14,11 @@ type Amount struct {
 	digits string // Decimal without leading zeros, and so empty for 0.
 }
 
+// AmountArgument is an [Amount] in a list of arguments. A []Amount cannot be spread into that list, where an empty one would mean "all".
+type AmountArgument interface{ amount() Amount }
+
+func (a Amount) amount() Amount { return a }
+
 // Units returns an amount of n minor units.
 func Units(n int64) Amount { return amountOf(strconv.FormatInt(n, 10)) }
 

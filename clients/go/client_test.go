@@ -56,10 +56,27 @@ func TestWrongArgumentsSendNothing(t *testing.T) {
 		"negative attempts":  errorOf(synod.New(synod.Config{Servers: servers, Retry: synod.RetryPolicy{Attempts: -1}}).Ledgers(ctx)),
 		"empty id":           errorOf(books.Account(ctx, "")),
 		"negative timeout":   errorOf(books.Reserve(ctx, "a", -time.Millisecond)),
+		"zero timeout":       errorOf(books.Reserve(ctx, "a", 0)),
 		"amount and formula": errorOf(books.Submit(ctx, "a", synod.Transfer{Amount: synod.Units(1), Formula: &synod.Formula{}})),
 	} {
 		if !errors.Is(err, synod.ErrInvalidArgument) {
 			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestAZeroValueIsSentWhereNoValueWouldBeAChoice(t *testing.T) {
+	var none []synod.Amount
+	for want, request := range map[string]any{
+		`{}`:                        synod.PostRequest{},
+		`{"id":"","amounts":null}`:  synod.PostRequest{ID: synod.Ptr(""), Amounts: &none},
+		`{"id":"a","amounts":null}`: synod.ReverseRequest{ID: "a", Amounts: &none},
+		`{"timeout":0}`:             synod.Pending{Timeout: synod.Ptr[int64](0)},
+
+		`{"per":"week","amount":"0","startDay":0}`: synod.DebitLimit{Per: "week", StartDay: synod.Ptr(int(time.Sunday))},
+	} {
+		if sent, err := json.Marshal(request); string(sent) != want {
+			t.Errorf("sent %s instead of %s: %v", sent, want, err)
 		}
 	}
 }
@@ -107,7 +124,8 @@ func TestTheErrorOfAnItemHasEveryFieldOfItsProblem(t *testing.T) {
 
 func TestALimitAsReadKeepsItsTerms(t *testing.T) {
 	read := synod.DebitLimitUsage{Per: "month", Amount: synod.Units(500), Used: synod.Units(7), StartDay: 15, WarnAtPercent: 80}
-	if want := (synod.DebitLimit{Per: "month", Amount: synod.Units(500), StartDay: 15, WarnAtPercent: 80}); read.Limit() != want {
+	want := synod.DebitLimit{Per: "month", Amount: synod.Units(500), StartDay: synod.Ptr(15), WarnAtPercent: 80}
+	if !reflect.DeepEqual(read.Limit(), want) {
 		t.Errorf("got %v, want %v", read.Limit(), want)
 	}
 }

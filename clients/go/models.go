@@ -412,7 +412,7 @@ type DebitLimit struct {
 
 	// The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
 	// last day.
-	StartDay int `json:"startDay,omitzero"`
+	StartDay *int `json:"startDay,omitzero"`
 
 	// The used share, 1 to 100, at which the ledger warns; omitted for no warning.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
@@ -1310,10 +1310,10 @@ type MetadataChangeRequest struct {
 // PostRequest: How to post a pending transaction.
 type PostRequest struct {
 	// Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.
-	ID string `json:"id,omitzero"`
+	ID *string `json:"id,omitzero"`
 
 	// One amount for each transfer; by default, all that remains.
-	Amounts []Amount `json:"amounts,omitzero"`
+	Amounts *[]Amount `json:"amounts,omitzero"`
 
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
 	Total *Amount `json:"total,omitzero"`
@@ -1325,7 +1325,7 @@ type PostRequest struct {
 // PendingRefund: Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires.
 type PendingRefund struct {
 	// Seconds until it expires. Default: never.
-	Timeout int64 `json:"timeout,omitzero"`
+	Timeout *int64 `json:"timeout,omitzero"`
 }
 
 // ReverseRequest: The transaction that undoes another, or a part of it.
@@ -1343,7 +1343,7 @@ type ReverseRequest struct {
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
 	// One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant.
-	Amounts []Amount `json:"amounts,omitzero"`
+	Amounts *[]Amount `json:"amounts,omitzero"`
 
 	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
@@ -1361,10 +1361,10 @@ type ReverseRequest struct {
 // Formula: A part of the API.
 type Formula struct {
 	// The multiple of the account's free balance, rounded down; 1 if only a maximum is given.
-	Share string `json:"share,omitzero"`
+	Share *string `json:"share,omitzero"`
 
 	// The account; the debited one if left out.
-	Of string `json:"of,omitzero"`
+	Of *string `json:"of,omitzero"`
 
 	// The maximum, in minor units.
 	AtMost *Amount `json:"atMost,omitzero"`
@@ -1373,10 +1373,10 @@ type Formula struct {
 // Pending: Reserves the amounts instead of posting them.
 type Pending struct {
 	// Seconds until it expires. Default: never.
-	Timeout int64 `json:"timeout,omitzero"`
+	Timeout *int64 `json:"timeout,omitzero"`
 
 	// When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout.
-	PostAt When `json:"postAt,omitzero"`
+	PostAt *When `json:"postAt,omitzero"`
 }
 
 // TransactionRequest: A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless.
@@ -1449,10 +1449,10 @@ type PostItem struct {
 	Transaction string `json:"transaction"`
 
 	// Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved.
-	ID string `json:"id,omitzero"`
+	ID *string `json:"id,omitzero"`
 
 	// One amount for each transfer; by default, all that remains.
-	Amounts []Amount `json:"amounts,omitzero"`
+	Amounts *[]Amount `json:"amounts,omitzero"`
 
 	// Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order.
 	Total *Amount `json:"total,omitzero"`
@@ -1483,7 +1483,7 @@ type ReverseItem struct {
 	EffectiveAt When `json:"effectiveAt,omitzero"`
 
 	// One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant.
-	Amounts []Amount `json:"amounts,omitzero"`
+	Amounts *[]Amount `json:"amounts,omitzero"`
 
 	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
 	PastOverdraft bool `json:"pastOverdraft,omitzero"`
@@ -1531,7 +1531,7 @@ type GrantExpiryRequest struct {
 	ExpiresAt When `json:"expiresAt"`
 
 	// Only the grants to this account. Default: all.
-	Account string `json:"account,omitzero"`
+	Account *string `json:"account,omitzero"`
 }
 
 // AccountFilter: The query parameters of the operation GetAccounts.
@@ -1803,8 +1803,8 @@ type TransactionFilter struct {
 	// With asset: only transactions whose accounts' positive net debits add up to this.
 	Sum *Amount `json:"sum,omitzero"`
 
-	// true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved.
-	PostedAmounts bool `json:"postedAmounts,omitzero"`
+	// false: match a pending transaction that was posted by the amounts that it reserved. Default: true.
+	PostedAmounts *bool `json:"postedAmounts,omitzero"`
 
 	// desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. Values:
 	// desc, effective.

@@ -14,19 +14,19 @@ func (l *Ledger) Submit(ctx context.Context, id string, transfers ...Transfer) (
 	return l.SubmitWith(ctx, TransactionRequest{ID: id, Transfers: transfers})
 }
 
-// Reserve reserves amounts. The timeout is rounded up to seconds; with 0 the reservation never expires.
-// A repeat succeeds even after the reservation has ended: check Status.
+// Reserve reserves amounts. The timeout is rounded up to seconds. To reserve without one, pass &Pending{} to [Ledger.SubmitWith].
+// A repeat fails with [ErrAlreadyExpired], [ErrAlreadyVoided] or [ErrAlreadyReplaced] if the amounts were released since.
 func (l *Ledger) Reserve(ctx context.Context, id string, timeout time.Duration, transfers ...Transfer) (Transaction, error) {
-	if timeout < 0 {
-		return Transaction{}, fmt.Errorf("%w: the timeout %v is negative", ErrInvalidArgument, timeout)
+	if timeout <= 0 {
+		return Transaction{}, fmt.Errorf("%w: the timeout %v is not positive; for none, use SubmitWith", ErrInvalidArgument, timeout)
 	}
-	pending := Pending{Timeout: int64(math.Ceil(timeout.Seconds()))}
+	pending := Pending{Timeout: Ptr(int64(math.Ceil(timeout.Seconds())))}
 	return l.SubmitWith(ctx, TransactionRequest{ID: id, Transfers: transfers, Pending: &pending})
 }
 
 // SubmitWith posts or reserves a transaction with any options.
 func (l *Ledger) SubmitWith(ctx context.Context, request TransactionRequest) (Transaction, error) {
-	return transact(ctx, l.at("transactions"), request)
+	return unlessReleased(transact(ctx, l.at("transactions"), request))
 }
 
 // SubmitMany submits up to 8,192 independent transactions, as a [Ledger.Batch].
@@ -39,8 +39,16 @@ func (l *Ledger) SubmitMany(ctx context.Context, transactions []TransactionReque
 }
 
 // Post posts all of a reservation. With an amount for each transfer it posts these, and releases the rest.
-func (l *Ledger) Post(ctx context.Context, reservation string, amounts ...Amount) (Transaction, error) {
-	return l.PostWith(ctx, reservation, PostRequest{Amounts: amounts})
+// To post a slice of amounts, use [Ledger.PostWith].
+func (l *Ledger) Post(ctx context.Context, reservation string, amounts ...AmountArgument) (Transaction, error) {
+	if len(amounts) == 0 {
+		return l.PostWith(ctx, reservation, PostRequest{})
+	}
+	posted := make([]Amount, len(amounts))
+	for i, argument := range amounts {
+		posted[i] = argument.amount()
+	}
+	return l.PostWith(ctx, reservation, PostRequest{Amounts: &posted})
 }
 
 // PostWith posts a reservation with any options. If the part has an ID of its own, the rest stays reserved.
@@ -55,7 +63,7 @@ func (l *Ledger) Void(ctx context.Context, reservation string) (Transaction, err
 
 // Reverse refunds a posted transaction or a part of it, and returns the refund.
 func (l *Ledger) Reverse(ctx context.Context, original string, refund ReverseRequest) (Transaction, error) {
-	return transact(ctx, l.at("transactions", original, "reverse"), refund)
+	return unlessReleased(transact(ctx, l.at("transactions", original, "reverse"), refund))
 }
 
 // Transaction returns a transaction as it is now.

@@ -89,7 +89,9 @@ export async function walletOf(books: Ledger, customer: string): Promise<{ avail
  */
 export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint>): Promise<'done' | 'too few credits' | 'ended earlier'> {
   try {
-    const first = await books.transactions.reserve({ id: `job/${job.id}`, transfers: use(job, job.estimate), timeout: job.seconds });
+    const id = `job/${job.id}`;
+    const first = await books.transactions.reserve({ id, transfers: use(job, job.estimate), timeout: job.seconds })
+      .catch(error => error instanceof Refused && CHANGED.includes(error.code) ? books.transactions.get(id) : Promise.reject(error));
     if ((await newestStep(books, first)).step.status !== 'pending') {
       return 'ended earlier';
     }

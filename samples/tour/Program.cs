@@ -66,7 +66,7 @@ SubmitTransaction[] fees =
     new(TransactionId.Parse("fee-1"), new Transfer(Debit: ada, Credit: sales, euro.ToAmount(1.00m))),
     new(TransactionId.Parse("fee-2"), new Transfer(Debit: ada, Credit: sales, euro.ToAmount(900.00m))),
 ];
-foreach (var result in await client.SubmitManyAsync(shop, fees))
+foreach (var result in await client.SubmitManyAsync(shop, fees).IncludingFailures())
 {
     Console.WriteLine($"{result.Id}: {result.Problem?.Code ?? "done"}");
 }

@@ -26,9 +26,8 @@ public partial interface ISynodClient
 
     /// <summary>Opens many accounts in one request. Each is opened or refused by itself. It is safe to retry.</summary>
     /// <param name="accounts">At most <see cref="SynodClient.MaxBatch"/> accounts.</param>
-    /// <returns>
-    /// One result for each account, in order. A refused account throws no exception, so check <see cref="ItemResult.IsDone"/>.
-    /// </returns>
+    /// <returns>One result for each account, in order.</returns>
+    /// <exception cref="SynodItemsFailedException">Some items have failed, and the others have taken effect.</exception>
     /// <exception cref="ArgumentOutOfRangeException">There are too many accounts.</exception>
     /// <exception cref="SynodProblemException">
     /// The request is refused as a whole, for example with <see cref="ProblemCodes.LedgerNotFound"/>.

@@ -20,6 +20,8 @@ public partial interface ISynodClient
     /// <para><see cref="ProblemCodes.AccountNotFound"/>, <see cref="ProblemCodes.AccountFrozen"/> or
     /// <see cref="ProblemCodes.AccountClosed"/>: an account cannot take part.</para>
     /// <para><see cref="ProblemCodes.TransactionConflict"/>: the id exists with other content.</para>
+    /// <para><see cref="ProblemCodes.AlreadyExpired"/>, <see cref="ProblemCodes.AlreadyVoided"/> or
+    /// <see cref="ProblemCodes.AlreadyReplaced"/>: this is the retry of a pending transaction whose money was released since.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">
     /// The transaction may have been accepted. Call again with the same id and content, and never with a new id.
@@ -50,10 +52,8 @@ public partial interface ISynodClient
     /// if its outcome is unknown. Submit those again with the same ids.
     /// </remarks>
     /// <param name="transactions">At most <see cref="SynodClient.MaxBatch"/> transactions.</param>
-    /// <returns>
-    /// One result for each transaction, in order. A refusal by the ledger's rules throws no exception, so check
-    /// <see cref="ItemResult.IsDone"/>.
-    /// </returns>
+    /// <returns>One result for each transaction, in order.</returns>
+    /// <exception cref="SynodItemsFailedException">Some items have failed, and the others have taken effect.</exception>
     /// <exception cref="ArgumentOutOfRangeException">There are too many transactions.</exception>
     /// <exception cref="SynodProblemException">
     /// The request is refused as a whole, for example with <see cref="ProblemCodes.LedgerNotFound"/>.
@@ -68,7 +68,7 @@ public partial interface ISynodClient
     ///     new(TransactionId.Parse("fee-1"), new Transfer(Debit: ada, Credit: sales, euro.ToAmount(1.00m))),
     ///     new(TransactionId.Parse("fee-2"), new Transfer(Debit: ada, Credit: sales, euro.ToAmount(900.00m))),
     /// ];
-    /// foreach (var result in await client.SubmitManyAsync(shop, fees))
+    /// foreach (var result in await client.SubmitManyAsync(shop, fees).IncludingFailures())
     /// {
     ///     Console.WriteLine($"{result.Id}: {result.Problem?.Code ?? "done"}");
     /// }
@@ -83,9 +83,8 @@ public partial interface ISynodClient
     /// </summary>
     /// <remarks>An embedded ledger needs no format, and treats this call as <see cref="SubmitManyAsync"/>.</remarks>
     /// <param name="transactions">At most <see cref="SynodClient.MaxBatch"/> transactions.</param>
-    /// <returns>
-    /// One result for each transaction, in order. Check <see cref="ItemResult.IsDone"/>. Problems in the binary format have no title.
-    /// </returns>
+    /// <returns>One result for each transaction, in order. Problems in the binary format have no title.</returns>
+    /// <exception cref="SynodItemsFailedException">Some items have failed, and the others have taken effect.</exception>
     /// <exception cref="ArgumentException">
     /// There are too many transactions. Or, unless the ledger is embedded, one is malformed or has an option that the format lacks, such as
     /// a formula, a total or bounds. Nothing was sent.
@@ -107,7 +106,8 @@ public partial interface ISynodClient
     /// <param name="commands">At most <see cref="SynodClient.MaxBatch"/> items.</param>
     /// <param name="atomic">True if all items take effect, or none. Items that already exist count as done.</param>
     /// <param name="preview">True to get the outcome without changing anything.</param>
-    /// <returns>One result for each item, in order. Unless the batch is atomic, check <see cref="ItemResult.IsDone"/>.</returns>
+    /// <returns>One result for each item, in order.</returns>
+    /// <exception cref="SynodItemsFailedException">Some independent items have failed, or would fail in a preview.</exception>
     /// <exception cref="ArgumentOutOfRangeException">There are more than <see cref="SynodClient.MaxBatch"/> items.</exception>
     /// <exception cref="SynodProblemException">
     /// <para>An item of an atomic batch is refused, and <see cref="Problem.Item"/> has its position.</para>
@@ -136,7 +136,8 @@ public partial interface ISynodClient
     /// request, and no single items. It is safe to retry.
     /// </summary>
     /// <param name="request">The body of <c>POST /v1/ledgers/{ledger}/batches</c>.</param>
-    /// <returns>One result for each item, in order. Unless the batch is atomic, check <see cref="ItemResult.IsDone"/>.</returns>
+    /// <returns>One result for each item, in order.</returns>
+    /// <exception cref="SynodItemsFailedException">Some independent items have failed, or would fail in a preview.</exception>
     /// <exception cref="SynodProblemException">
     /// <para>An item of an atomic batch is refused, and <see cref="Problem.Item"/> has its position.</para>
     /// <para><see cref="ProblemCodes.MalformedRequest"/>: the JSON is not a valid batch.</para>

@@ -12,11 +12,11 @@ public sealed partial class SynodClient
 
     /// <inheritdoc/>
     public Task<Written<TransactionDetails>> SubmitAsync(
-        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default) => WriteAsync(
+        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default) => Released.RefuseAsync(WriteAsync(
             ApiRequest.Post(
                 ApiPath.Transactions(ledger), TransactionRequest.From(transaction), WireJson.Default.TransactionRequest),
             SynodJson.Default.TransactionDetails,
-            cancellationToken);
+            cancellationToken));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
@@ -51,15 +51,16 @@ public sealed partial class SynodClient
                 cancellationToken),
             _sender.Begin,
             cancellationToken,
-            _ => atomic || preview);
+            areTogether: atomic || preview);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
+    public async Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
         LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(request);
         var isPreview = request["preview"]?.GetValueKind() == JsonValueKind.True;
-        return SendBatchAsync(ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken);
+        return SynodItemsFailedException.ThrowIfAny(
+            await SendBatchAsync(ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -94,7 +95,7 @@ public sealed partial class SynodClient
                 Query("minAmount", query.MinAmount),
                 Query("maxAmount", query.MaxAmount),
                 Query("sum", query.Sum),
-                query.PostedAmounts ? Query("postedAmounts", "true") : "",
+                query.PostedAmounts is false ? Query("postedAmounts", "false") : "",
                 query.IsByDate ? OrderQuery(StatementOrder.NewestDateFirst) : "",
                 Query("effectiveFrom", query.EffectiveFrom),
                 Query("effectiveBefore", query.EffectiveBefore),
@@ -144,10 +145,10 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(reversal);
         var body = ReverseRequest.From(reversal);
-        return WriteAsync(
+        return Released.RefuseAsync(WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, reversal.Reverses) + "/reverse", body, WireJson.Default.ReverseRequest),
             SynodJson.Default.TransactionDetails,
-            cancellationToken);
+            cancellationToken));
     }
 
     /// <inheritdoc/>

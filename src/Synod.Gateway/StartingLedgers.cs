@@ -179,10 +179,6 @@ public sealed class StartingLedgers : ILedgerService
         Ledgers.SubmitAsync(ledger, commands, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) =>
-        Ledgers.CheckIgnoredKeyAsync(ledger, posting, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
         Ledgers.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);

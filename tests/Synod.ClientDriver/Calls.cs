@@ -65,7 +65,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
         Metadata = Commands.MetadataOf(json),
         Reversed = json.Get<bool?>("reversed"),
         MaxAmount = json.Get<Amount?>("maxAmount"),
-        PostedAmounts = json.Get<bool?>("postedAmounts") ?? false,
+        PostedAmounts = json.Get<bool?>("postedAmounts"),
     };
 
     private static AccountQuery AccountQueryOf(JsonNode? json) => new() { LimitUsedPercent = json.Get<int?>("limitUsedPercent") };

@@ -25,11 +25,14 @@ async Task<object> RunAsync(string call, JsonArray arguments)
         var result = call == "connect" ? Connect(arguments[0]!) : await calls!.RunAsync(call, arguments);
         return result switch
         {
-            IReadOnlyList<ItemResult> results when results.Any(item => item.Status >= 300) => new { error = "items-failed", results },
             WebhookVerification { IsValid: false } => new { error = "invalid-webhook" },
             WebhookVerification valid => new { result = valid.Event },
             _ => new { result },
         };
+    }
+    catch (SynodItemsFailedException e)
+    {
+        return new { error = "items-failed", e.Results };
     }
     catch (SynodProblemException e)
     {

@@ -82,7 +82,14 @@ internal sealed class TimedWork(FaultyCluster cluster) : IAsyncDisposable
         }
 
         _timers.Add(ledger);
-        await cluster.CallAsync(client => client.SubmitAsync(ledger, Payments.Of(_timers.Count, new PendingTerms(seconds))));
+        try
+        {
+            await cluster.CallAsync(client => client.SubmitAsync(ledger, Payments.Of(_timers.Count, new PendingTerms(seconds))));
+        }
+        catch (SynodProblemException late) when (late.Problem.Code == ProblemCodes.AlreadyExpired)
+        {
+            // An earlier attempt made the reservation, and it expired during an outage.
+        }
     }
 
     private async Task ReceiveAsync(WebhookReceiver receiver)

@@ -32,7 +32,8 @@ export default [{
     await gives(['transactions.reverse', 'job', { id: 'back', amounts: ['50'] }], { id: 'back', reverses: 'job' });
     await gives(reserve('other'));
     await gives(['transactions.void', 'other'], { status: 'voided' });
-    await gives(reserve('other'), { status: 'voided', isNew: false });
+    await fails(reserve('other'), { error: 'refused', code: 'already-voided' });
+    await gives(reserve('job'), { status: 'posted', isNew: false });
     await gives(['accounts.get', 'ada'], { available: '800' });
     await gives(['transactions.list', { reversed: false }], withIds('other', 'back', 'a'));
   },

@@ -72,7 +72,8 @@ export default [{
     const items = [{ post: { transaction: 'job', amounts: ['4'] } }];
     await gives(['batch', { items, preview: true }], [{ lapses: [{ account: 'ada', giver: 'bank', transaction: 'a', amount: '26' }] }]);
     await gives(['batch', { items }]);
-    await gives(['transactions.list', { maxAmount: '4', postedAmounts: true }], [{ id: 'job' }]);
+    await gives(['transactions.list', { maxAmount: '4' }], [{ id: 'job' }]);
+    await gives(['transactions.list', { maxAmount: '4', postedAmounts: false }], []);
   },
 }, {
   name: 'a grant pays across shards',

@@ -60,6 +60,8 @@ export default [...[1, 4].map(shards => ({
     await fails(['transactions.reserve', { ...raise, ifRemaining: amountsOf(80) }], changed);
     await gives(['transactions.reserve', { ...raise, ifRemaining: amountsOf(50) }], { status: 'pending' });
     await fails(['transactions.void', 'stay'], { code: 'already-replaced' });
+    const replaced = { error: 'refused', code: 'already-replaced' };
+    await fails(['transactions.reserve', { ...reservationOf(ending), timeout: LONG }], replaced);
     await gives(['transactions.get', 'stay'], { status: 'voided', resolution: { replacedBy: 'raised', droppedAccounts: [] } });
     await check(session, [ending, { id: 'raised', parts: [] }]);
     const receipt = await gives(['transactions.receipt', 'stay']);
@@ -91,6 +93,8 @@ export default [...[1, 4].map(shards => ({
     const rest = await session.send('POST', '/transactions/rest-due/post', { id: 'rest-due-0', amounts: amountsOf(50) })
       .then(() => inTime, error => error.message.includes('already-posted') ? late : Promise.reject(error));
     await check(session, [...BY_TIMEOUT, { id: 'due', ...late }, { id: 'rest-due', ...rest }]);
+    const expired = { error: 'refused', code: 'already-expired' };
+    await session.fails(['transactions.reserve', { ...reservationOf({ id: 'expired' }), timeout: 1 }], expired);
   },
 }];
 

@@ -76,7 +76,7 @@ export async function replace(ledger, reservation, id) {
 function termsOf({ postAt, expiresAt }, days) {
   const now = Date.now();
   const end = days > 0 ? new Date(now + days * DAY).toISOString() : postAt ?? expiresAt;
-  const timeout = end ? Math.max(1, Math.ceil((Date.parse(end) - now) / 1000)) : null;
+  const timeout = end ? Math.max(1, Math.ceil((Date.parse(end) - now) / 1000)) : undefined;
   return { end, pending: postAt ? { postAt: end } : { timeout } };
 }
 

@@ -96,7 +96,7 @@ export async function capture(ledger, reservation, id) {
     fields: [amounts.fields, reservation.reverses === null && checkbox('Keep the rest pending', 'keep'), dateField()],
     async review(values) {
       const [moves, day, keeps] = [amounts.read(values), values.get('date'), values.has('keep')];
-      const post = { transaction: reservation.id, id: keeps ? id : null, amounts: moves.map(one => one.amount), effectiveAt: day };
+      const post = { transaction: reservation.id, ...keeps && { id }, amounts: moves.map(one => one.amount), effectiveAt: day };
       const review = await reviewOf(ledger, `${verb} ${totalText(moves)}`, { post },
         { moves, day, ...keeps ? { id, partOf: reservation.id } : { id: reservation.id } });
       const hasRest = moves.some((one, i) => one.amount !== left[i].amount);

@@ -3,6 +3,8 @@
 import asyncio
 import json
 import pickle
+import re
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, date, datetime
 from decimal import Decimal
@@ -52,6 +54,22 @@ def test_a_limit_as_read_equals_one_that_is_made_without_extra_and_left() -> Non
 def test_an_amount_is_an_int(books: synod.Ledger, amount: Any) -> None:
     with pytest.raises(TypeError, match="minor units"):
         books.transactions.post("a", amounts=[amount])
+
+
+def test_none_is_sent_where_no_value_would_mean_everything(books: synod.Ledger) -> None:
+    none: Any = None
+    calls: dict[str, Callable[[], object]] = {
+        "post {}": lambda: books.transactions.post("a", effective_at=None),
+        "post {'amounts': None}": lambda: books.transactions.post("a", amounts=none),
+        "reverse {'id': 'b', 'amounts': None}": lambda: books.transactions.reverse("a", id="b", amounts=none),
+        "{'transaction': 'a', 'total': None}": lambda: books.batch([synod.BatchItem(post=synod.PostItem(transaction="a", total=none))]),
+        "'pending': {}": lambda: books.transactions.reserve("a", []),
+        "'pending': {'timeout': None}": lambda: books.transactions.reserve("a", [], timeout=none),
+        "'account': None": lambda: books.grants.change("a", expires_at="now", account=none),
+    }
+    for sent, call in calls.items():
+        with pytest.raises(synod.Refused, match=re.escape(sent)):
+            call()
 
 
 def test_a_time_needs_a_zone(books: synod.Ledger) -> None:

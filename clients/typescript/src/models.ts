@@ -1073,11 +1073,11 @@ export interface MetadataChangeRequest {
 /** How to post a pending transaction. */
 export interface PostRequest {
   /** Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved. */
-  id?: string | null;
+  id?: string;
   /** One amount for each transfer; by default, all that remains. */
-  amounts?: readonly bigint[] | null;
+  amounts?: readonly bigint[];
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
-  total?: bigint | null;
+  total?: bigint;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
 }
@@ -1085,7 +1085,7 @@ export interface PostRequest {
 /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
 export interface PendingRefund {
   /** Seconds until it expires. Default: never. */
-  timeout?: number | null;
+  timeout?: number;
 }
 
 /** The transaction that undoes another, or a part of it. */
@@ -1099,7 +1099,7 @@ export interface ReverseRequest {
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
   /** One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant. */
-  amounts?: readonly bigint[] | null;
+  amounts?: readonly bigint[];
   /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
@@ -1114,7 +1114,7 @@ export interface Formula {
   /** The multiple of the account's free balance, rounded down; 1 if only a maximum is given. */
   share?: string;
   /** The account; the debited one if left out. */
-  of?: string | null;
+  of?: string;
   /** The maximum, in minor units. */
   atMost?: bigint;
 }
@@ -1134,9 +1134,9 @@ export interface TransferRequest {
 /** Reserves the amounts instead of posting them. */
 export interface Pending {
   /** Seconds until it expires. Default: never. */
-  timeout?: number | null;
+  timeout?: number;
   /** When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout. */
-  postAt?: When | null;
+  postAt?: When;
 }
 
 /** A transaction to submit: all of its transfers happen, or none. Repeating the request is harmless. */
@@ -1190,11 +1190,11 @@ export interface WebhookRequest {
 export interface PostItem {
   transaction: string;
   /** Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved. */
-  id?: string | null;
+  id?: string;
   /** One amount for each transfer; by default, all that remains. */
-  amounts?: readonly bigint[] | null;
+  amounts?: readonly bigint[];
   /** Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order. */
-  total?: bigint | null;
+  total?: bigint;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
 }
@@ -1214,7 +1214,7 @@ export interface ReverseItem {
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
   /** One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant. */
-  amounts?: readonly bigint[] | null;
+  amounts?: readonly bigint[];
   /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
   pastOverdraft?: boolean | null;
   /** Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires. */
@@ -1241,9 +1241,9 @@ export interface BatchRequest {
   /** The writes; at most 1,000 with atomic or preview. */
   items: readonly BatchItem[];
   /** True to apply all items, in order, or none. They must be on one shard. */
-  atomic?: boolean | null;
+  atomic?: boolean;
   /** True to get the outcome without changing anything. Several items must be on one shard. */
-  preview?: boolean | null;
+  preview?: boolean;
 }
 
 /** A new expiry for the grants of a transaction. */
@@ -1251,7 +1251,7 @@ export interface GrantExpiryRequest {
   /** The new expiry, not in the past. A day means its start. The word now ends the grants permanently. */
   expiresAt: When;
   /** Only the grants to this account. Default: all. */
-  account?: string | null;
+  account?: string;
 }
 
 /** The query parameters of the operation GetAccounts. */
@@ -1459,7 +1459,7 @@ export interface TransactionFilter {
   maxAmount?: bigint;
   /** With asset: only transactions whose accounts' positive net debits add up to this. */
   sum?: bigint;
-  /** true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved. */
+  /** false: match a pending transaction that was posted by the amounts that it reserved. Default: true. */
   postedAmounts?: boolean;
   /** desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first. */
   order?: 'desc' | 'effective';

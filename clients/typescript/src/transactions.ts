@@ -1,5 +1,6 @@
 import { submitBatch } from './batch.js';
 import type * as api from './models.js';
+import { unlessReleased } from './released.js';
 import type { Route, Written } from './route.js';
 
 export class Transactions {
@@ -11,17 +12,18 @@ export class Transactions {
 
   /** Submits a transaction. Its id makes it happen once, however often it is repeated. */
   async submit(transaction: api.TransactionRequest): Promise<Written<api.Transaction>> {
-    return this.route.create('POST', 'Transaction', transaction);
+    return unlessReleased(await this.route.create('POST', 'Transaction', transaction));
   }
 
-  /** Reserves amounts, for `timeout` seconds or until `postAt`. A repeat succeeds even after the reservation has ended: check `status`. */
+  /** Reserves amounts, for `timeout` seconds or until `postAt`. A repeat is `Refused` if the amounts were released since. */
   async reserve(reservation: api.TransactionRequest & api.Pending): Promise<Written<api.Transaction>> {
     const { timeout, postAt, pending, ...transaction } = reservation;
     if (pending && (timeout ?? postAt) !== undefined) {
       throw new RangeError('A reservation has its terms either in the field pending or beside it.');
     }
 
-    return this.submit({ ...transaction, pending: pending ?? { timeout, postAt } });
+    const terms = { ...'timeout' in reservation && { timeout }, ...'postAt' in reservation && { postAt } };
+    return this.submit({ ...transaction, pending: pending ?? terms });
   }
 
   /** Submits up to 8,192 independent transactions. Throws `ItemsFailed` unless all succeed. */
@@ -41,7 +43,7 @@ export class Transactions {
 
   /** Refunds a posted transaction or a part of it, and returns the refund. */
   async reverse(original: string, refund: api.ReverseRequest): Promise<Written<api.Transaction>> {
-    return this.route.at(original, 'reverse').create('POST', 'Transaction', refund);
+    return unlessReleased(await this.route.at(original, 'reverse').create('POST', 'Transaction', refund));
   }
 
   /** A transaction as it is now. */

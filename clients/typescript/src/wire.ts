@@ -3,20 +3,31 @@
 import { ProtocolError } from './errors.js';
 import { type Answers, shapes } from './shapes.js';
 
+// Without these fields a request means "all" or "no limit" (docs/reference/api/strict.md). So `undefined` in them is sent as null, which
+// the service refuses if it matters.
+const NEVER_DROPPED = new Set(['amounts', 'total', 'id', 'timeout', 'postAt', 'share', 'of', 'atLeast', 'atMost', 'account']);
+
 /** JSON with amounts as strings. */
 export function encode(body: object): string {
+  let metadata: unknown;
   return JSON.stringify(body, function (this: Record<string, unknown>, key, value: unknown) {
+    if (value === undefined) {
+      return NEVER_DROPPED.has(key) && this !== metadata ? null : undefined;
+    }
+
     // `value` has been through `toJSON`, which an application may have given to BigInt.
     if (typeof this[key] === 'bigint') {
       return String(this[key]);
     }
 
-    // JSON has null for NaN and for an invalid Date, which the service would take for an absent field.
+    // JSON has null for NaN and for an invalid Date, which the service may take for an absent field.
     if (typeof value === 'number' ? !Number.isFinite(value) : value === null && this[key] !== null) {
       throw new RangeError(`'${key}' is ${String(this[key])}.`);
     }
 
-    return typeof value === 'bigint' ? value.toString() : plain(key, value);
+    const sent = typeof value === 'bigint' ? value.toString() : plain(key, value);
+    metadata = key === 'metadata' && this !== metadata ? sent : metadata;
+    return sent;
   });
 }
 

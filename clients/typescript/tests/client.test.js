@@ -34,6 +34,15 @@ async function sentBy(call) {
   return sent;
 }
 
+test('undefined is sent as null where no value would mean everything', async () => {
+  const refund = { id: 'b', amounts: undefined, reference: undefined, metadata: { total: undefined } };
+  assert.deepEqual(await sentBy(books => books.transactions.reverse('a', refund)), { id: 'b', amounts: null, metadata: {} });
+  assert.deepEqual(await sentBy(books => books.transactions.post('a')), {});
+  for (const [terms, pending] of [[{}, {}], [{ timeout: undefined }, { timeout: null }]]) {
+    assert.deepEqual((await sentBy(books => books.transactions.reserve({ id: 'a', transfers: [], ...terms }))).pending, pending);
+  }
+});
+
 test('amounts stay exact if the application gives BigInt a toJSON', async t => {
   t.after(() => delete BigInt.prototype.toJSON);
   BigInt.prototype.toJSON = function () {

@@ -18,6 +18,10 @@ public sealed class Outbox(IServiceScopeFactory scopes, ILogger<Outbox> log) : B
             {
                 await SendAsync(ledger, message, stop);
             }
+            catch (SynodProblemException e) when (message.Step == PaymentStep.Reserve && HasEnded(e.Problem))
+            {
+                log.LogInformation("Order {Order} was reserved earlier. Its events will record how that ended.", message.OrderId);
+            }
             catch (SynodProblemException e) when (e.Problem.ReplacedBy is not null)
             {
                 // OrderEvents will record the successor.
@@ -53,6 +57,9 @@ public sealed class Outbox(IServiceScopeFactory scopes, ILogger<Outbox> log) : B
             }
         }
     }
+
+    private static bool HasEnded(Problem problem) =>
+        problem.Code is ProblemCodes.AlreadyExpired or ProblemCodes.AlreadyVoided or ProblemCodes.AlreadyReplaced;
 
     private static Task SendAsync(ISynodClient ledger, OutboxMessage message, CancellationToken stop)
     {

@@ -42,7 +42,7 @@ internal sealed class LoadGenerator(SynodClient client, BenchLoad load, TimeProv
 
         foreach (var chunk in Enumerable.Range(0, load.Accounts).Chunk(SynodClient.MaxBatch))
         {
-            var opened = await client.OpenAccountsAsync(load.Ledger, [.. chunk.Select(AccountOf)], cancellationToken);
+            var opened = await client.OpenAccountsAsync(load.Ledger, [.. chunk.Select(AccountOf)], cancellationToken).IncludingFailures();
             if (opened.FirstOrDefault(o => !o.IsDone) is { } refused)
             {
                 throw new CliException(ExitCode.Refused, $"The account {refused.Id} cannot be opened: {refused.Problem?.Detail}");
@@ -77,7 +77,7 @@ internal sealed class LoadGenerator(SynodClient client, BenchLoad load, TimeProv
             var count = Math.Min(load.Batch, load.Transactions - first);
             var batch = Enumerable.Range(first, count).Select(n => TransactionOf(n, random)).ToArray();
             var started = clock.GetTimestamp();
-            var results = await client.SubmitManyAsync(load.Ledger, batch, cancellationToken);
+            var results = await client.SubmitManyAsync(load.Ledger, batch, cancellationToken).IncludingFailures();
             latencies.Add(clock.GetElapsedTime(started).TotalMilliseconds);
             var done = results.Count(r => r.IsDone);
             Interlocked.Add(ref _failed, count - done);

@@ -35,7 +35,8 @@ internal static class BatchCommand
                 PassLimits(request);
             }
 
-            return await ShowAsync(session, await session.Client.SubmitBatchJsonAsync(session.Ledger, request, session.Cancel));
+            var results = await session.Client.SubmitBatchJsonAsync(session.Ledger, request, session.Cancel).IncludingFailures();
+            return await ShowAsync(session, results);
         });
     }
 

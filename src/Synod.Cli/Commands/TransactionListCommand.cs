@@ -27,7 +27,7 @@ internal static class TransactionListCommand
         var least = AmountOption("--min-amount", "Only transactions that move at least this amount: 2500, or 25.00 with --asset.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this amount.");
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
-        var posted = new Option<bool>("--posted-amounts") { Description = "Match the amounts that were posted, and not those reserved." };
+        var posted = new Option<bool>("--posted-amounts") { Description = "If false, match the amounts reserved, and not those posted." };
         var dates = new PeriodOptions();
         var order = Parsed.OneOf<StatementOrder?>(
             "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.",
@@ -65,7 +65,7 @@ internal static class TransactionListCommand
                 MinAmount = MinorOf(session, session.Get(least), counts),
                 MaxAmount = MinorOf(session, session.Get(most), counts),
                 Sum = MinorOf(session, session.Get(sum), counts),
-                PostedAmounts = session.Get(posted),
+                PostedAmounts = session.Has(posted) ? session.Get(posted) : null,
                 EffectiveFrom = begin,
                 EffectiveBefore = end,
                 IsByDate = hasDates || session.Get(order) == StatementOrder.NewestDateFirst,

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Synod.Client;
 
 namespace Synod.Cli;
 
@@ -80,8 +81,8 @@ internal static class TransferCommand
 
     private static async Task<ExitCode> PreviewAsync(CommandSession session, SubmitTransaction transaction)
     {
-        var results = await session.Client.SubmitBatchAsync(session.Ledger, [transaction], atomic: false, preview: true, session.Cancel);
-        return await BatchCommand.ShowAsync(session, results);
+        var preview = session.Client.SubmitBatchAsync(session.Ledger, [transaction], atomic: false, preview: true, session.Cancel);
+        return await BatchCommand.ShowAsync(session, await preview.IncludingFailures());
     }
 
     private static async Task<ExitCode> SubmitAsync(
@@ -123,7 +124,7 @@ internal sealed class TransferAmount
         AmountsOption.Create("--amount", "The amount: 2500 in minor units, 25.00 or 25USD in major units.", 1);
 
     private readonly Option<(ulong Share, ulong Parts)?> _share = Parsed.Option<(ulong Share, ulong Parts)?>(
-        "--share", "N|N/M", "Instead of --amount: transfer this multiple of an account's free balance, rounded down. Default: 1.",
+        "--share", "N|N/M", "Instead of --amount: transfer this multiple of an account's free balance, rounded down.",
         text => Formula.TryParseShare(text, out var share) ? share : throw new FormatException("Use a share such as 4 or 1/3."));
 
     private readonly Option<AccountId?> _of = Parsed.Option<AccountId?>(
@@ -149,7 +150,12 @@ internal sealed class TransferAmount
         var isComputed = most is not null || session.Get(_share) is not null || session.Get(_of) is not null;
         if (isComputed == amount is not null)
         {
-            throw CliException.Usage("Give either --amount, or a computed amount with --share, --of or --at-most.");
+            throw CliException.Usage("Give either --amount, or a computed amount with --share or --at-most.");
+        }
+
+        if (isComputed && most is null && session.Get(_share) is null)
+        {
+            throw CliException.Usage("--of needs --share or --at-most. To transfer as much as that account has available, add --share 1.");
         }
 
         if (amount?.IsZero == true)

@@ -36,7 +36,7 @@ internal sealed class LedgerTarget(
     {
         foreach (var chunk in accounts.Chunk(SynodClient.MaxBatch))
         {
-            var results = await client.OpenAccountsAsync(ledger.Name, chunk, cancellationToken);
+            var results = await client.OpenAccountsAsync(ledger.Name, chunk, cancellationToken).IncludingFailures();
             foreach (var (account, result) in chunk.Zip(results))
             {
                 if (!result.IsDone && !(result.Status == 409 && await IsOfJournalAsync(account)))
@@ -88,7 +88,8 @@ internal sealed class LedgerTarget(
         if (taken.Length > 1)
         {
             var again = taken.Select(i => sent[i] with { Metadata = sent[i].Metadata.With(ImportedLine.FileKey, _earlierFile) });
-            foreach (var (i, result) in taken.Zip(await client.SubmitBulkAsync(ledger.Name, [.. again], cancellationToken)))
+            var repeated = await client.SubmitBulkAsync(ledger.Name, [.. again], cancellationToken).IncludingFailures();
+            foreach (var (i, result) in taken.Zip(repeated))
             {
                 if (result.Status == 200)
                 {

@@ -55,7 +55,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         }
         else
         {
-            results.AddRange(await client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken));
+            results.AddRange(await SubmitBulkAsync(transactions));
         }
 
         _wasRefusedByLimit |= results.Exists(result => result.Problem?.Code == ProblemCodes.DebitLimitExceeded);
@@ -111,12 +111,12 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         try
         {
             var flagged = Array.ConvertAll(transactions, transaction => transaction with { PastLimits = true });
-            results = [.. await client.SubmitManyAsync(ledger.Name, flagged, cancellationToken)];
+            results = [.. await client.SubmitManyAsync(ledger.Name, flagged, cancellationToken).IncludingFailures()];
         }
         catch (SynodProblemException refusal) when (RefusesField(refusal.Problem))
         {
             _refusalOfField = refusal.Problem;
-            return await client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken);
+            return await SubmitBulkAsync(transactions);
         }
 
         // The service may refuse single items, and not the request.
@@ -124,7 +124,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         if (refused.Length > 0)
         {
             _refusalOfField = results[refused[0]].Problem;
-            var again = await client.SubmitBulkAsync(ledger.Name, [.. refused.Select(i => transactions[i])], cancellationToken);
+            var again = await SubmitBulkAsync([.. refused.Select(i => transactions[i])]);
             foreach (var (i, result) in refused.Zip(again))
             {
                 results[i] = result;
@@ -133,6 +133,9 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
 
         return results;
     }
+
+    private Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(SubmitTransaction[] transactions) =>
+        client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken).IncludingFailures();
 
     private async Task<bool> PassesLimitsAsync(IEnumerable<AccountId> debited)
     {

@@ -230,10 +230,10 @@ public sealed record TransactionQuery
     /// <summary>The transfer's asset; null for any.</summary>
     public Asset? Asset { get; init; }
 
-    /// <summary>The minimum amount that the transfer moves, or originally reserved; null for any.</summary>
+    /// <summary>The minimum amount that the transfer has posted, or else reserved; null for any.</summary>
     public Amount? MinAmount { get; init; }
 
-    /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
+    /// <summary>The maximum amount that the transfer has posted, or else reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
     /// <summary>
@@ -242,8 +242,8 @@ public sealed record TransactionQuery
     /// </summary>
     public Amount? Sum { get; init; }
 
-    /// <summary>True to match a pending transaction that was posted by the amounts that it posted, and not those it reserved.</summary>
-    public bool PostedAmounts { get; init; }
+    /// <summary>False to match a pending transaction that was posted by the amounts that it reserved. Null counts as true.</summary>
+    public bool? PostedAmounts { get; init; }
 
     /// <summary>Only transactions effective on or after this date; null for all.</summary>
     public Timestamp? EffectiveFrom { get; init; }

@@ -10,14 +10,17 @@ internal static class RepeatedBatch
     /// <param name="ask">Submits some of them once.</param>
     /// <param name="begin">Begins the count of attempts.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
-    /// <param name="isSettled">A quick check that all results are final; null if there is no such check.</param>
+    /// <param name="areTogether">True for an atomic batch or a preview, whose items are not retried singly.</param>
+    /// <param name="areDone">A quick check that all items have succeeded; null if there is no such check.</param>
     /// <returns>A result for each item, in order.</returns>
+    /// <exception cref="SynodItemsFailedException">An item has failed.</exception>
     public static async Task<IReadOnlyList<ItemResult>> SubmitAsync<T>(
         IReadOnlyList<T> items,
         Func<IReadOnlyList<T>, Task<IReadOnlyList<ItemResult>>> ask,
         Func<RetrySchedule> begin,
         CancellationToken cancellationToken,
-        Func<IReadOnlyList<ItemResult>, bool>? isSettled = null)
+        bool areTogether = false,
+        Func<IReadOnlyList<ItemResult>, bool>? areDone = null)
     {
         ArgumentNullException.ThrowIfNull(items);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(items.Count, SynodClient.MaxBatch, nameof(items));
@@ -28,13 +31,13 @@ internal static class RepeatedBatch
 
         var schedule = begin();
         var first = await AskAsync(items);
-        if (isSettled?.Invoke(first) == true)
+        if (areDone?.Invoke(first) == true)
         {
             return first;
         }
 
         var results = first.ToArray();
-        for (var open = OpenOf(results); open.Length > 0 && await schedule.WaitAsync(null, cancellationToken); open = OpenOf(results))
+        while (!areTogether && OpenOf(results) is [_, ..] open && await schedule.WaitAsync(null, cancellationToken))
         {
             try
             {
@@ -47,16 +50,16 @@ internal static class RepeatedBatch
             catch (SynodOutcomeUnknownException exception)
             {
                 Array.ForEach(open, i => results[i] = AsUnknown(results[i], exception.Message));
-                return results;
+                break;
             }
             catch (SynodException exception) when (exception is SynodUnavailableException or SynodProblemException)
             {
                 // The retry had no effect, so the earlier results still hold.
-                return results;
+                break;
             }
         }
 
-        return results;
+        return SynodItemsFailedException.ThrowIfAny(results);
 
         async Task<IReadOnlyList<ItemResult>> AskAsync(IReadOnlyList<T> asked)
         {

@@ -144,6 +144,7 @@ internal sealed class BatchItems<T>(Submission<T> submission, IReadOnlyList<Comm
         : submission.Commands[command] switch
         {
             OpenAccount account => account.Id.AsSpan(),
+            SubmitTransaction transaction => transaction.Id.AsSpan(),
             var other => throw new InvalidOperationException($"There are no batches of {other.GetType()}."),
         };
 }

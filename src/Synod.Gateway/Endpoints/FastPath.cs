@@ -84,7 +84,7 @@ internal sealed class FastPath(
         var dates = new LedgerDates();
         var reader = new TransactionReader(HeaderInput.ReadKey(httpContext, errors), dates);
         StrictJson.Read(body, errors, reader.Read);
-        return errors.Any || dates.NeedsCalendar ? null : reader.End();
+        return errors.Any || dates.NeedsCalendar ? null : reader.End() as TransactionBatch;
     }
 
     // The first estimate spares nearly all payments the lookup of their ledger.

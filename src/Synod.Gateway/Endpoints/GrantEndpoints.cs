@@ -33,7 +33,7 @@ internal static class GrantEndpoints
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.AgainstGrant, ProblemType.UpgradeIncomplete,
-                ProblemType.OutcomeUnknown,
+                ProblemType.OutcomeUnknown, ProblemType.AmbiguousRequest,
             ],
         });
     }
@@ -61,8 +61,7 @@ internal static class GrantEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
-        var change = await call.ReadObjectAsync(
-            (ref json, errors) => GrantInput.Change.Read(ref json, errors, new ChangeGrant(transaction, default), new(call.Dates)));
-        return Answers.Json(await call.ChangeGrantAsync(name, change));
+        var change = await call.ReadObjectAsync((ref json, errors) => GrantInput.Read(ref json, errors, call.Dates, transaction));
+        return Answers.Json(await call.ChangeGrantAsync(name, change, call.Errors.TakeAmbiguity()));
     }
 }

@@ -58,7 +58,7 @@ internal static class PendingEndpoints
                     ProblemType.AlreadyReversed, ProblemType.AmountExceedsOriginal, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.LimitReached, ProblemType.Undecided,
                     ProblemType.EffectiveBeforeOriginal, ProblemType.AgainstGrant, ProblemType.ShardFull, ProblemType.OutcomeUnknown,
-                    ProblemType.UpgradeIncomplete,
+                    ProblemType.UpgradeIncomplete, ProblemType.AmbiguousRequest,
                 ],
             });
     }
@@ -72,9 +72,14 @@ internal static class PendingEndpoints
 
         // Posting all that remains moves the same money with or without an id.
         var hasIgnoredKey = command is not PostPending { Amounts: null, Total: null } && HeaderInput.HasKeyOtherThan(call.Http, capture);
-        var result = await call.SendAsync(new SubmitOne("post-pending", name, command) { HasIgnoredKey = hasIgnoredKey });
+        var ambiguity = hasIgnoredKey ? DescribeIgnoredKey(transaction) : call.Errors.TakeAmbiguity();
+        var result = await call.SendAsync(new SubmitOne("post-pending", name, command) { Ambiguity = ambiguity });
         return await TransactionEndpoints.AnswerAsync(call, name, capture ?? transaction, result);
     }
+
+    private static string DescribeIgnoredKey(TransactionId pending) =>
+        $"The header Idempotency-Key does not name a capture of '{pending}'. To capture a part and keep the rest reserved, send the same "
+        + "value as \"id\" in the body. To post once and release the rest, send neither the header nor an id.";
 
     private static async Task<IResult> VoidAsync(string ledger, string id, GatewayCall call)
     {
@@ -97,7 +102,7 @@ internal static class PendingEndpoints
             call.Caller.Require(Right.PastOverdraft, name);
         }
 
-        var result = await call.SendAsync(new SubmitOne("reverse", name, command));
+        var result = await call.SendAsync(new SubmitOne("reverse", name, command) { Ambiguity = call.Errors.TakeAmbiguity() });
         return await TransactionEndpoints.AnswerAsync(call, name, command.Id, result);
     }
 }

@@ -87,7 +87,7 @@ internal sealed partial class EmbeddedClient
         return new EmbeddedList<TransactionList, TransactionDetails>(
             token => PagesAsync<TransactionList, (ChainPlace Last, ValueList<ulong>? Heights)>(
                 (call, after) => call.AskAsync(ledger, new ListTransactions(
-                    filter with { Heights = after?.Heights }, after?.Last, pageSize, query?.PartOf, query?.PostedAmounts ?? false)),
+                    filter with { Heights = after?.Heights }, after?.Last, pageSize, query?.PartOf, query?.PostedAmounts ?? true)),
                 page => page.Next is { } last ? (last, page.Heights) : null, token),
             page => page.Transactions.Select(ResponseMapper.Of),
             async (page, token) =>

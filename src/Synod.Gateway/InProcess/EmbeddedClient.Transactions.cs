@@ -11,7 +11,7 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return WriteAsync(ledger, transaction, transaction.Id, cancellationToken);
+        return Released.RefuseAsync(WriteAsync(ledger, transaction, transaction.Id, cancellationToken));
     }
 
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
@@ -28,8 +28,7 @@ internal sealed partial class EmbeddedClient
     {
         var areTogether = atomic || preview;
         return RepeatedBatch.SubmitAsync(
-            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), Begin, cancellationToken,
-            isSettled: _ => areTogether);
+            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), Begin, cancellationToken, areTogether);
 
         async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
         {
@@ -77,7 +76,7 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(reversal);
-        return WriteAsync(ledger, reversal, reversal.Id, cancellationToken);
+        return Released.RefuseAsync(WriteAsync(ledger, reversal, reversal.Id, cancellationToken));
     }
 
     public async Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken)
@@ -142,7 +141,7 @@ internal sealed partial class EmbeddedClient
             },
             Begin,
             cancellationToken,
-            answered => answered is BatchResults { AreFinal: true });
+            areDone: answered => answered is BatchResults { AreDone: true });
 }
 
 /// <summary>The results of a batch. Their objects are created on access, since callers keep few of the thousands.</summary>
@@ -152,14 +151,14 @@ internal sealed class BatchResults(IReadOnlyList<CommandResult> results, Func<in
 {
     public int Count => results.Count;
 
-    /// <summary>True if every command was done or refused, and none failed.</summary>
-    public bool AreFinal
+    /// <summary>True if every command was done.</summary>
+    public bool AreDone
     {
         get
         {
             for (var i = 0; i < Count; i++)
             {
-                if (!CommandResults.IsNew(results, i, out _) && results[i] is CommandResult.Failed)
+                if (!CommandResults.IsNew(results, i, out _) && results[i] is not CommandResult.Done)
                 {
                     return false;
                 }

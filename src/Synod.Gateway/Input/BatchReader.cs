@@ -20,13 +20,14 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
     private static readonly FieldType Items =
         new(JsonKind.Array, Rule) { Items = ItemFields, Range = (1, Client.SynodClient.MaxBatch) };
 
-    public static readonly FieldTable<Draft> Body = new FieldTable<Draft>("Several requests in one. By default they are independent.")
-        .Add(new("items", Items, "The writes; at most 1,000 with atomic or preview.", IsRequired: true),
-            (batch, ref json, ref fields, field, _) => batch with { Items = batch.Reader.ReadItems(ref json, ref fields, field) })
-        .Optional("atomic", FieldTypes.Flag, (batch, flag) => batch with { IsAtomic = flag },
-            "True to apply all items, in order, or none. They must be on one shard.")
-        .Optional("preview", FieldTypes.Flag, (batch, flag) => batch with { IsPreview = flag },
-            "True to get the outcome without changing anything. Several items must be on one shard.");
+    public static readonly FieldTable<Draft> Body =
+        new FieldTable<Draft>("Several requests in one. By default they are independent.") { NeverNull = ["atomic", "preview"] }
+            .Add(new("items", Items, "The writes; at most 1,000 with atomic or preview.", IsRequired: true),
+                (batch, ref json, ref fields, field, _) => batch with { Items = batch.Reader.ReadItems(ref json, ref fields, field) })
+            .Optional("atomic", FieldTypes.Flag, (batch, flag) => batch with { IsAtomic = flag },
+                "True to apply all items, in order, or none. They must be on one shard.")
+            .Optional("preview", FieldTypes.Flag, (batch, flag) => batch with { IsPreview = flag },
+                "True to get the outcome without changing anything. Several items must be on one shard.");
 
     private readonly LedgerDates _dates = dates;
     private readonly AccountReader _accounts = new();
@@ -39,16 +40,17 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
     /// <exception cref="ProblemException">It has too many items.</exception>
     public (IReadOnlyList<Command> Items, bool IsAtomic, bool IsPreview) Read(ref Utf8JsonReader json, InputErrors errors)
     {
-        var (_, items, isAtomic, isPreview) = Body.Read(ref json, errors, new(this, []));
-        if (errors.Any)
+        var draft = new Draft(this, []);
+        if (!Body.TryRead(ref json, errors, ref draft, out var fields) || errors.Any)
         {
             return default;
         }
 
+        var (_, items, isAtomic, isPreview) = draft;
         Submission.CheckCount(items.Count, options, areTogether: isAtomic || isPreview);
-        var columns = _transactions.End();
-        var next = 0;
-        return (columns.Count == items.Count ? columns : items.Select(item => item ?? columns[next++]).ToArray(), isAtomic, isPreview);
+        fields.RefuseNull("atomic", "apply each item independently");
+        fields.RefuseNull("preview", "apply the items");
+        return (CommandsOf(items, errors.TakeAmbiguity()), isAtomic, isPreview);
     }
 
     private static FieldSetter<Item> Kind(CommandReader read) => (item, ref json, ref fields, field, _) =>
@@ -57,10 +59,37 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         return item with { Command = read(item.Reader, ref json, fields.Errors), Kinds = item.Kinds + 1 };
     };
 
-    private List<Command?> ReadItems(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
+    /// <param name="ofBatch">An ambiguity that applies to every item; null for none.</param>
+    private IReadOnlyList<Command> CommandsOf(List<Item> items, string? ofBatch)
+    {
+        var columns = _transactions.End();
+        if (columns.Count == items.Count && ofBatch is null)
+        {
+            return columns;
+        }
+
+        var ofRows = (columns as IAmbiguousCommands)?.Ambiguities;
+        var commands = new Command[items.Count];
+        var ambiguities = new Dictionary<int, string>();
+        var row = 0;
+        foreach (var (i, item) in items.Index())
+        {
+            var own = item.Command is null ? ofRows?.GetValueOrDefault(row) : item.Ambiguity;
+            if ((ofBatch ?? own) is { } ambiguity)
+            {
+                ambiguities.Add(i, ambiguity);
+            }
+
+            commands[i] = item.Command ?? columns[row++];
+        }
+
+        return ambiguities.Count == 0 ? commands : new AmbiguousCommands<Command>(commands, ambiguities);
+    }
+
+    private List<Item> ReadItems(ref Utf8JsonReader json, ref JsonFields fields, int field) =>
         fields.Items(ref json, field, options.MaxItems, Rule, ReadItem);
 
-    private Command? ReadItem(ref Utf8JsonReader json, InputErrors errors)
+    private Item ReadItem(ref Utf8JsonReader json, InputErrors errors)
     {
         var item = new Item(this);
         if (ItemFields.TryRead(ref json, errors, ref item, out _) && item.Kinds != 1)
@@ -68,7 +97,7 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
             errors.Add("An item must have exactly one of the fields open, submit, post, void and reverse.");
         }
 
-        return item.Command;
+        return item with { Ambiguity = errors.TakeAmbiguity() };
     }
 
     private OpenAccount? ReadAccount(ref Utf8JsonReader json, InputErrors errors)
@@ -83,7 +112,7 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
         return null;
     }
 
-    public readonly record struct Draft(BatchReader Reader, List<Command?> Items, bool IsAtomic = false, bool IsPreview = false);
+    public readonly record struct Draft(BatchReader Reader, List<Item> Items, bool IsAtomic = false, bool IsPreview = false);
 
-    private readonly record struct Item(BatchReader Reader, Command? Command = null, int Kinds = 0);
+    public readonly record struct Item(BatchReader Reader, Command? Command = null, int Kinds = 0, string? Ambiguity = null);
 }

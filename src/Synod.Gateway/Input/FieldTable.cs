@@ -16,6 +16,9 @@ internal abstract record FieldTable(string? Description) : FieldType(JsonKind.Ob
 
     /// <summary>The fields that the schema lists first, where its order differs from that of the errors.</summary>
     public string[] ListedFirst { get; init; } = [];
+
+    /// <summary>The optional fields whose null the reader refuses, so that the schema does not allow it.</summary>
+    public string[] NeverNull { get; init; } = [];
 }
 
 /// <summary>A table whose fields are read into a <typeparamref name="T"/>. Adding a field returns a new table.</summary>

@@ -18,6 +18,7 @@ internal sealed class InputErrors(int limit = InputErrors.Max)
     private readonly List<(string Rank, InputError Error)> _items = [];
     private readonly Stack<(string? Name, int Rank)> _place = new();
     private int _untold;
+    private string? _ambiguity;
 
     public int Count => _items.Count;
 
@@ -37,6 +38,17 @@ internal sealed class InputErrors(int limit = InputErrors.Max)
 
         // The sort key is the ranks along the path, so that a location sorts before those inside it.
         _items.Add((string.Concat(_place.Reverse().Select(place => (char)place.Rank)), new InputError(path, message)));
+    }
+
+    /// <summary>Notes that the current command is ambiguous. That is no error of syntax, since the command may be a retry.</summary>
+    public void NoteAmbiguity(string detail) => _ambiguity ??= detail;
+
+    /// <summary>Returns the first ambiguity that was noted since the last call; null for none.</summary>
+    public string? TakeAmbiguity()
+    {
+        var taken = _ambiguity;
+        _ambiguity = null;
+        return taken;
     }
 
     /// <summary>Removes the errors from an index on.</summary>

@@ -36,7 +36,8 @@ internal sealed class FieldNames(params string[] names)
 }
 
 /// <summary>
-/// Iterates over the fields of one JSON object, and refuses repeated and unknown ones. A null value counts as an absent field.
+/// Iterates over the fields of one JSON object, and refuses repeated and unknown ones. A null value counts as an absent field, unless
+/// the reader calls <see cref="RefuseNull"/>.
 /// </summary>
 internal struct JsonFields(FieldNames names, InputErrors errors)
 {
@@ -102,8 +103,15 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
     /// <summary>True if the field was there and not null.</summary>
     public readonly bool Has(int field) => (_present & (1 << field)) != 0;
 
-    /// <summary>True if the field was there with the value null.</summary>
-    public readonly bool IsNull(int field) => (_seen & ~_present & (1 << field)) != 0;
+    /// <summary>Notes a null as an ambiguity. It is for fields whose absence means "all" or "no limit".</summary>
+    /// <param name="effect">The effect of leaving the field out, such as "post all that remains".</param>
+    public readonly void RefuseNull(string name, string effect)
+    {
+        if ((_seen & ~_present & (1 << names[name])) != 0)
+        {
+            errors.NoteAmbiguity($"The field '{name}' is null. Send its value, or leave the field out to {effect}.");
+        }
+    }
 
     /// <summary>True if the field was there, and nothing was wrong with it so far.</summary>
     public readonly bool IsGood(int field) => (_present & ~_bad & (1 << field)) != 0;
@@ -234,6 +242,12 @@ internal struct JsonFields(FieldNames names, InputErrors errors)
         if (terms.Problem() is { } problem)
         {
             inner.Refuse(PostAt, problem);
+        }
+
+        if (terms == default)
+        {
+            inner.RefuseNull("timeout", "reserve the money indefinitely");
+            inner.RefuseNull("postAt", "reserve the money indefinitely");
         }
 
         return terms;

@@ -13,6 +13,8 @@ internal static class ObjectInput
     public const string PastLimitsDescription =
         "True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.";
 
+    private static readonly string[] PartFields = ["id", "amounts", "total"];
+
     private static readonly FieldType<TransactionId> Id =
         FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);
 
@@ -44,7 +46,7 @@ internal static class ObjectInput
             "The revision that the client has read: if the metadata was changed since, this is refused.");
 
     public static readonly FieldTable<CapturePending> Post =
-        new FieldTable<CapturePending>("How to post a pending transaction.") { ListedFirst = ["id", "amounts", "total"] }
+        new FieldTable<CapturePending>("How to post a pending transaction.") { ListedFirst = PartFields, NeverNull = PartFields }
             .Optional("amounts", Amounts("to post nothing, void it"), (post, amounts) => post with { Amounts = amounts },
                 "One amount for each transfer; by default, all that remains.")
             .Optional("effectiveAt", FieldTypes.Date, (post, date) => post with { EffectiveAt = date }, EffectiveDates.Request)
@@ -55,7 +57,7 @@ internal static class ObjectInput
 
     // ReadReverse reports an invalid id, when it compares the id with the header.
     public static readonly FieldTable<ReverseTransaction> Reverse =
-        new FieldTable<ReverseTransaction>("The transaction that undoes another, or a part of it.")
+        new FieldTable<ReverseTransaction>("The transaction that undoes another, or a part of it.") { NeverNull = ["amounts"] }
             .Optional("id", FieldTypes.Text(FieldRules.TransactionId) with { Pattern = Patterns.Id },
                 (refund, text) => refund with { Id = TransactionId.TryParse(text, out var id) ? id : default },
                 "The new transaction's id. Required unless the Idempotency-Key header has it.")
@@ -108,6 +110,16 @@ internal static class ObjectInput
         }
 
         table.RefuseMissing(ref fields);
+        if (fields.Has("amounts") || fields.Has("total"))
+        {
+            fields.RefuseNull("id", "post once and release the rest");
+        }
+        else
+        {
+            fields.RefuseNull("amounts", "post all that remains");
+            fields.RefuseNull("total", "post all that remains");
+        }
+
         return fields.Has("id")
             ? post
             : new PostPending(post.Reservation, post.Amounts) { EffectiveAt = post.EffectiveAt, Total = post.Total };
@@ -137,6 +149,7 @@ internal static class ObjectInput
             fields.Refuse("effectiveAt", CommandSyntax.DatedReservation);
         }
 
+        fields.RefuseNull("amounts", "refund all that is left");
         return reverse with { Id = fields.TransactionId(fields["id"], reverse.Id.AsSpan(), key) };
     }
 

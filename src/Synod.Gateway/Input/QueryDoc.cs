@@ -69,7 +69,7 @@ internal sealed record QueryDoc(
         new("minAmount", "Only transactions with a transfer of at least this, in minor units.", Pattern: Patterns.Amount),
         new("maxAmount", "Only transactions with a transfer of at most this, in minor units.", Pattern: Patterns.Amount),
         new("sum", "With asset: only transactions whose accounts' positive net debits add up to this.", Pattern: Patterns.Amount),
-        new("postedAmounts", "true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved.",
+        new("postedAmounts", "false: match a pending transaction that was posted by the amounts that it reserved. Default: true.",
             Choices: ["true", "false"]),
     ];
 

@@ -274,7 +274,7 @@ internal sealed class QueryInput
     public TransactionId? PartOf() => Read<TransactionId>("partOf", TransactionId.TryParse, FieldRules.TransactionId);
 
     /// <summary>True if the filters of transactions apply to the posted amounts.</summary>
-    public bool PostedAmounts() => Flag("postedAmounts") ?? false;
+    public bool PostedAmounts() => Flag("postedAmounts") ?? true;
 
     /// <summary>Which events are asked for.</summary>
     public EventFilter Events() => new EventFilter(Prefix(), Kinds())

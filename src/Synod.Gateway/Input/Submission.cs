@@ -48,7 +48,7 @@ internal static class Submission
 
 /// <summary>The body of a request that submits one object or many independent ones.</summary>
 /// <param name="Shape">How it is written.</param>
-/// <param name="Commands">The objects that are commands, in order. Transactions are columns.</param>
+/// <param name="Commands">The objects that are commands, in order. Transactions are columns, unless one is ambiguous.</param>
 /// <param name="Malformed">The malformed items, in order.</param>
 internal sealed record Submission<T>(SubmissionShape Shape, IReadOnlyList<T> Commands, IReadOnlyList<MalformedItem> Malformed)
     where T : Command

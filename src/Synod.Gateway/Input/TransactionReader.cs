@@ -48,6 +48,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     private List<TransferExpiry>? _expiries;
     private TransactionBatchBuilder _transactions = new(0);
 
+    // The ambiguities by row; null for none.
+    private Dictionary<int, string>? _ambiguities;
+
     public override BodyTypes BodyTypes => BodyTypes.JsonOrLinesOrBulk;
 
     public override int Count => _transactions.Count;
@@ -56,7 +59,53 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
     public override string? Read(ref Utf8JsonReader json, InputErrors errors)
     {
-        Reset();
+        Reset(errors);
+        var row = Count;
+        var id = ReadRow(ref json, errors);
+        if (errors.TakeAmbiguity() is { } ambiguity && Count > row)
+        {
+            (_ambiguities ??= [])[row] = ambiguity;
+        }
+
+        return id;
+    }
+
+    public override void Undo(int count)
+    {
+        for (var row = count; row < Count; row++)
+        {
+            _ambiguities?.Remove(row);
+        }
+
+        _transactions.RemoveAfter(count);
+    }
+
+    public override IReadOnlyList<SubmitTransaction> ReadBulk(ReadOnlySpan<byte> bytes, GatewayOptions options)
+    {
+        var taken = default(int?);
+        try
+        {
+            var reader = new BulkTransactionReader(bytes);
+            Submission.CheckCount(reader.Count, options);
+            for (taken = 0; reader.TryNext(); taken++)
+            {
+            }
+
+            return reader.End();
+        }
+        catch (FormatException e)
+        {
+            var place = taken is null ? "$" : string.Create(CultureInfo.InvariantCulture, $"$[{taken}]");
+            throw new ProblemException(Problem.Malformed([new InputError(place, e.Message)]));
+        }
+    }
+
+    public override IReadOnlyList<SubmitTransaction> End() => _ambiguities is null
+        ? _transactions.Build()
+        : new AmbiguousCommands<SubmitTransaction>(_transactions.Build(), _ambiguities);
+
+    private string? ReadRow(ref Utf8JsonReader json, InputErrors errors)
+    {
         var fields = new JsonFields(Names, errors);
         if (!fields.Enter(ref json))
         {
@@ -122,30 +171,6 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
         return known == default ? null : known.Value;
     }
 
-    public override void Undo(int count) => _transactions.RemoveAfter(count);
-
-    public override IReadOnlyList<SubmitTransaction> ReadBulk(ReadOnlySpan<byte> bytes, GatewayOptions options)
-    {
-        var taken = default(int?);
-        try
-        {
-            var reader = new BulkTransactionReader(bytes);
-            Submission.CheckCount(reader.Count, options);
-            for (taken = 0; reader.TryNext(); taken++)
-            {
-            }
-
-            return reader.End();
-        }
-        catch (FormatException e)
-        {
-            var place = taken is null ? "$" : string.Create(CultureInfo.InvariantCulture, $"$[{taken}]");
-            throw new ProblemException(Problem.Malformed([new InputError(place, e.Message)]));
-        }
-    }
-
-    public override IReadOnlyList<SubmitTransaction> End() => _transactions.Build();
-
     private static TransactionOptions ReadExtended(ref Utf8JsonReader json, ref JsonFields fields, int field, TransactionOptions read) =>
         field switch
         {
@@ -171,8 +196,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     };
 
     // Drops the remains of a transaction that was abandoned halfway.
-    private void Reset()
+    private void Reset(InputErrors errors)
     {
+        _ = errors.TakeAmbiguity();
         _transactions.Drop();
         _formulas.Clear();
         _withoutAmount = null;
@@ -374,12 +400,9 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             }
         }
 
-        // Unlike in other fields, null does not count as absent here: a value that the sender failed to compute would move more money.
-        if (fields.IsNull(Share) || fields.IsNull(AtMost))
-        {
-            return formula with { Omitted = FormulaOmission.Value };
-        }
-
+        fields.RefuseNull("share", "take a share of 1");
+        fields.RefuseNull("of", "read the debited account");
+        fields.RefuseNull("atMost", "set no maximum");
         var hasSize = fields.Has(Share) || fields.Has(AtMost);
         return fields.Has(Of)
             ? formula with { Omitted = hasSize ? FormulaOmission.None : FormulaOmission.Share }
@@ -407,6 +430,8 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             }
 
             fields.Require(Account, FieldRules.AccountId);
+            fields.RefuseNull("atLeast", "set no minimum");
+            fields.RefuseNull("atMost", "set no maximum");
         }
 
         return bound;

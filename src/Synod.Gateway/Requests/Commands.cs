@@ -57,19 +57,17 @@ internal sealed record SubmitOne(string Kind, LedgerName Name, Command Command) 
 {
     public override int Charged => 1;
 
-    /// <summary>True for a posting whose sender may take its idempotency key for the id of a capture.</summary>
-    public bool HasIgnoredKey { get; init; }
+    /// <summary>The detail of the refusal if the request is ambiguous; otherwise null.</summary>
+    public string? Ambiguity { get; init; }
 
     public override long MemoryIn(ILedgerService ledgers) => MemoryCosts.Of([Command], ledgers.MaySpanShards(Name));
 
     public async ValueTask<CommandResult> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
-        if (HasIgnoredKey && await ledgers.CheckIgnoredKeyAsync(Name, Command, cancellationToken) is { } refusal)
-        {
-            return new CommandResult.Refused(refusal);
-        }
-
-        var results = await ledgers.SubmitAsync(Name, [Command], cancellationToken);
+        IReadOnlyList<Command> commands = Ambiguity is null
+            ? [Command]
+            : new AmbiguousCommands<Command>([Command], new Dictionary<int, string> { [0] = Ambiguity });
+        var results = await ledgers.SubmitAsync(Name, commands, cancellationToken);
         return await new RefundAdvice(ledgers, Name).AddAsync(Command, results[0], cancellationToken);
     }
 

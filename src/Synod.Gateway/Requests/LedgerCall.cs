@@ -143,10 +143,13 @@ internal abstract partial class LedgerCall
             ?? throw new ProblemException(NotFoundProblems.Transaction(ledger, id)), keys);
 
     // A repeat's place is that of the transaction, and not that of an earlier change.
-    public async Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change) =>
-        ProblemMapper.Done(await SendAsync(new SubmitOne("change-grant", ledger, change))) is { IsRepeat: false, Place: var place }
+    public async Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, string? ambiguity = null)
+    {
+        var result = await SendAsync(new SubmitOne("change-grant", ledger, change) { Ambiguity = ambiguity });
+        return ProblemMapper.Done(result) is { IsRepeat: false, Place: var place }
             ? new GrantExpiryDetails(place.Shard, place.Height, place.Index, place.Timestamp)
             : new GrantExpiryDetails(null, null, null, null);
+    }
 
     /// <summary>The account after a command about it.</summary>
     public async Task<AccountDetails> ReadBackAsync(LedgerName ledger, AccountId id, CommandResult result) => ResponseMapper.Of(

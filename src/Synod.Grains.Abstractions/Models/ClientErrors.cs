@@ -7,7 +7,8 @@ namespace Synod.Grains;
 /// <summary>The fields of all client exceptions. An inner exception is text in the trace, since its type may have no codec.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ClientError")]
 internal record struct ClientErrorSurrogate(
-    string Message, string Trace, int Status, Problem? Problem, bool IsOutcomeUnknown, int Fault, int? Part, int? Line);
+    string Message, string Trace, int Status, Problem? Problem, bool IsOutcomeUnknown, int Fault, int? Part, int? Line,
+    ItemResult[]? Results);
 
 internal sealed class ClientErrorConverter<T> : IConverter<T, ClientErrorSurrogate>
     where T : Exception
@@ -20,6 +21,7 @@ internal sealed class ClientErrorConverter<T> : IConverter<T, ClientErrorSurroga
             nameof(SynodProblemException) => new SynodProblemException(surrogate.Status, surrogate.Problem!),
             nameof(SynodProtocolException) when surrogate.IsOutcomeUnknown => SynodProtocolException.OfWrite(message),
             nameof(SynodProtocolException) => new SynodProtocolException(message),
+            nameof(SynodItemsFailedException) => new SynodItemsFailedException(surrogate.Results!),
             nameof(SynodUnavailableException) => new SynodUnavailableException(message),
             nameof(SynodOutcomeUnknownException) => new SynodOutcomeUnknownException(message),
             nameof(WrongReceiptException) => new WrongReceiptException(message),
@@ -38,6 +40,7 @@ internal sealed class ClientErrorConverter<T> : IConverter<T, ClientErrorSurroga
         var place = proof is null ? "" : new ProofException(proof.Fault, proof.Part, proof.Line, "").Message;
         return new(
             value.Message[place.Length..], $"{value.InnerException}\n{value.StackTrace}".Trim('\n'), refusal?.Status ?? 0, refusal?.Problem,
-            value is SynodProtocolException { IsOutcomeUnknown: true }, (int)(proof?.Fault ?? 0), proof?.Part, proof?.Line);
+            value is SynodProtocolException { IsOutcomeUnknown: true }, (int)(proof?.Fault ?? 0), proof?.Part, proof?.Line,
+            (value as SynodItemsFailedException)?.Results.ToArray());
     }
 }

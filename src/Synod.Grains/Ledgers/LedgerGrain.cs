@@ -79,11 +79,11 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 
     public Task<TransactionList> ListTransactionsAsync(
         TransactionFilter filter, ChainPlace? after, int limit, CancellationToken cancellationToken) =>
-        _service.AskAsync(Name, new ListTransactions(filter, after, limit), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ListTransactions(filter, after, limit, PostedAmounts: true), cancellationToken).AsTask();
 
     public Task<TransactionList> ListCapturesAsync(
         TransactionId pending, TransactionFilter filter, ChainPlace? after, int limit, CancellationToken cancellationToken) =>
-        _service.AskAsync(Name, new ListTransactions(filter, after, limit, pending), cancellationToken).AsTask();
+        _service.AskAsync(Name, new ListTransactions(filter, after, limit, pending, PostedAmounts: true), cancellationToken).AsTask();
 
     public Task<GrantList> ListGrantsAsync(GrantFilter filter, GrantPlace? after, int limit, CancellationToken cancellationToken) =>
         _service.AskAsync(Name, new ListGrants(filter, after, limit), cancellationToken).AsTask();

@@ -195,7 +195,4 @@ public enum FormulaOmission
 
     /// <summary>It names only its account, and so moves as much as that has available.</summary>
     Share,
-
-    /// <summary>It has null as its share or its maximum.</summary>
-    Value,
 }

@@ -33,7 +33,11 @@ public sealed record ListTransactions(
         return TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
     }
 
-    internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        new TransactionLists(shard).ListAsync(
-            Filter with { PartOf = PartOf, PostedAmounts = PostedAmounts }, After, Limit, cancellationToken);
+    internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        // Posted amounts cost a lookup for each pending transaction, so they are used only by a filter on amounts.
+        var hasAmounts = (Filter.MinAmount ?? Filter.MaxAmount ?? Filter.Sum) is not null;
+        var filter = Filter with { PartOf = PartOf, PostedAmounts = PostedAmounts && hasAmounts };
+        return new TransactionLists(shard).ListAsync(filter, After, Limit, cancellationToken);
+    }
 }

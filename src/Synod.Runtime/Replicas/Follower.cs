@@ -213,11 +213,6 @@ public sealed partial class Follower : LedgerService, ILedgerService
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 
     /// <inheritdoc/>
-    /// <remarks>Checks nothing, because a read replica refuses the posting itself.</remarks>
-    public override ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) =>
-        default;
-
-    /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
         throw Shard.OnlyFollows;

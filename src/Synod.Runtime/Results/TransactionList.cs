@@ -66,10 +66,10 @@ public sealed record TransactionFilter
     /// <summary>Only transactions with a transfer of this asset; null for any.</summary>
     public Asset? Asset { get; init; }
 
-    /// <summary>The minimum amount that the transfer moves, or originally reserved; null for any.</summary>
+    /// <summary>The minimum amount that the transfer has posted, or else reserved; null for any.</summary>
     public Amount? MinAmount { get; init; }
 
-    /// <summary>The maximum amount that the transfer moves, or originally reserved; null for any.</summary>
+    /// <summary>The maximum amount that the transfer has posted, or else reserved; null for any.</summary>
     public Amount? MaxAmount { get; init; }
 
     /// <summary>

@@ -6,11 +6,6 @@ namespace Synod.Runtime;
 /// </summary>
 internal static class Ambiguity
 {
-    /// <summary>The refusal of a posting whose idempotency key is not its id, so that the key would have no effect.</summary>
-    public static Refusal IgnoredKey(TransactionId pending) => Refuse(
-        $"The header Idempotency-Key does not name a capture of '{pending}'. To capture a part and keep the rest reserved, send the same "
-        + "value as \"id\" in the body. To post once and release the rest, send neither the header nor an id.");
-
     /// <summary>
     /// Returns the transactions that may be ambiguous, each with its index in <paramref name="commands"/>. These are the well-formed
     /// transactions that have a total, or a formula (an amount that is computed from a balance) that omits a field.
@@ -50,14 +45,14 @@ internal static class Ambiguity
         return null;
     }
 
+    public static Refusal Refuse(string detail) => new(RefusalCode.AmbiguousRequest, detail);
+
     private static string? MissingValueOf(Formula formula) => formula.Omitted switch
     {
         FormulaOmission.All => $"has the amount {{}}, which would move all that '{formula.Of}' has available. "
             + "Send the amount as a string of minor units, or {\"share\": \"1\"} to move everything.",
         FormulaOmission.Share => $"has no share, so it would move as much as '{formula.Of}' has available. "
             + "Send the share, or \"share\": \"1\" to move everything.",
-        FormulaOmission.Value => "has null as its \"share\" or \"atMost\". "
-            + "Send the value, or leave the field out for a share of 1 or no maximum.",
         _ => null,
     };
 
@@ -77,6 +72,4 @@ internal static class Ambiguity
 
     private static bool IsAccountImplied(SubmitTransaction submit, Formula formula) =>
         submit.Total is not null || formula.Omitted == FormulaOmission.Account;
-
-    private static Refusal Refuse(string detail) => new(RefusalCode.AmbiguousRequest, detail);
 }

@@ -1,6 +1,8 @@
+using System.Collections.ObjectModel;
+
 namespace Synod.Runtime;
 
-/// <summary>Refuses requests that have an <see cref="Ambiguity"/>, unless they repeat a recorded transaction.</summary>
+/// <summary>Refuses requests that have an <see cref="Ambiguity"/>, unless they repeat a recorded request.</summary>
 /// <remarks>
 /// The check runs in the process that receives the request, and not in the ledger's state machine. Entries do not record how a request was
 /// written, and stored blocks may hold transactions that are refused today.
@@ -9,7 +11,8 @@ internal static class AmbiguityGuard
 {
     /// <summary>True if any of the commands may be ambiguous, so that they must be submitted through <see cref="SubmitAsync"/>.</summary>
     public static bool Concerns(IReadOnlyList<Command> commands) =>
-        commands is not TransactionBatch { ArePostings: true } && Ambiguity.CandidatesIn(commands).Any();
+        commands is IAmbiguousCommands
+        || (commands is not TransactionBatch { ArePostings: true } && Ambiguity.CandidatesIn(commands).Any());
 
     /// <summary>Submits the commands like <see cref="ILedgerService.SubmitBatchAsync"/>, but refuses the ambiguous ones.</summary>
     public static async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
@@ -18,7 +21,9 @@ internal static class AmbiguityGuard
         var refusals = await FindRefusalsAsync(ledger, commands, cancellationToken);
         if (refusals.Count == 0)
         {
-            return await ledger.SubmitBatchAsync(commands, atomic, preview, cancellationToken);
+            // The caller's own type of list cannot be sent to another silo.
+            var plain = commands is IAmbiguousCommands ? commands.ToArray() : commands;
+            return await ledger.SubmitBatchAsync(plain, atomic, preview, cancellationToken);
         }
 
         if (atomic)
@@ -48,42 +53,65 @@ internal static class AmbiguityGuard
             [.. Enumerable.Repeat(new CommandResult.Refused(why with { Item = item }), commands.Count)];
     }
 
-    /// <inheritdoc cref="ILedgerService.CheckIgnoredKeyAsync"/>
-    public static async ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerShards ledger, Command posting, CancellationToken cancellationToken)
-    {
-        var capture = posting as CapturePending;
-        var pending = capture?.Reservation ?? ((PostPending)posting).Id;
-
-        // If the capture (a partial posting of the pending transaction) already exists, or the pending transaction has ended, the request
-        // moves nothing. It may be a retry.
-        var known = await ledger.AskAsync(new FindTransaction(capture?.Id ?? pending), cancellationToken);
-        return known is { Status: not TransactionStatus.Pending } ? null : Ambiguity.IgnoredKey(pending);
-    }
-
     private static async ValueTask<List<(int Item, Refusal Why)>> FindRefusalsAsync(
         LedgerShards ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
-        var debitNormal = await FindDebitNormalAsync(ledger, commands, cancellationToken);
         var refusals = new List<(int, Refusal)>();
         var consistency = ReadConsistency.Strong;
-        foreach (var (item, submit) in Ambiguity.CandidatesIn(commands))
+        foreach (var (item, refusal) in await FindAmbiguitiesAsync(ledger, commands, cancellationToken))
         {
-            if (Ambiguity.Find(submit, debitNormal) is not { } refusal)
-            {
-                continue;
-            }
-
-            // Refuse only new transactions. If the id is already recorded, the request is a retry or a conflict, and neither moves money.
-            if (await ledger.AskAsync(new FindTransaction(submit.Id, consistency), cancellationToken) is null)
+            if (!await IsRecordedAsync(ledger, commands[item], consistency, cancellationToken))
             {
                 refusals.Add((item, refusal));
             }
 
-            // The first, strong read has confirmed the shards' leaders, so local reads are enough for the remaining transactions.
-            consistency = ReadConsistency.Local;
+            // A strong read of a transaction confirms the shards' leaders, so local reads are enough for the remaining commands.
+            if (commands[item] is not OpenAccount)
+            {
+                consistency = ReadConsistency.Local;
+            }
         }
 
         return refusals;
+    }
+
+    private static async ValueTask<SortedDictionary<int, Refusal>> FindAmbiguitiesAsync(
+        LedgerShards ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+    {
+        var found = new SortedDictionary<int, Refusal>();
+        var debitNormal = await FindDebitNormalAsync(ledger, commands, cancellationToken);
+        foreach (var (item, submit) in Ambiguity.CandidatesIn(commands))
+        {
+            if (Ambiguity.Find(submit, debitNormal) is { } refusal)
+            {
+                found[item] = refusal;
+            }
+        }
+
+        foreach (var (item, detail) in (commands as IAmbiguousCommands)?.Ambiguities ?? ReadOnlyDictionary<int, string>.Empty)
+        {
+            found[item] = Ambiguity.Refuse(detail);
+        }
+
+        return found;
+    }
+
+    /// <summary>True if the command can only be a retry or a conflict, so that it changes nothing.</summary>
+    private static async ValueTask<bool> IsRecordedAsync(
+        LedgerShards ledger, Command command, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        return command switch
+        {
+            OpenAccount open => await ledger.AskAsync(new FindAccount(open.Id), cancellationToken) is not null,
+            SubmitTransaction submit => await FindAsync(submit.Id) is not null,
+            CapturePending capture => await FindAsync(capture.Id) is not null,
+            ReverseTransaction refund => await FindAsync(refund.Id) is not null,
+            PostPending post => await FindAsync(post.Id) is { Status: not TransactionStatus.Pending },
+            VoidPending release => await FindAsync(release.Id) is { Status: not TransactionStatus.Pending },
+            _ => false,
+        };
+
+        ValueTask<TransactionView?> FindAsync(TransactionId id) => ledger.AskAsync(new FindTransaction(id, consistency), cancellationToken);
     }
 
     private static async ValueTask<HashSet<AccountId>> FindDebitNormalAsync(

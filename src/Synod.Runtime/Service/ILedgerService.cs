@@ -81,12 +81,6 @@ public interface ILedgerService
     /// </summary>
     bool? IsFollowing => null;
 
-    /// <summary>
-    /// Checks a <see cref="PostPending"/> or <see cref="CapturePending"/> that came with an idempotency key which is not its id. Returns
-    /// the refusal, or null if the command may be submitted.
-    /// </summary>
-    ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) => default;
-
     /// <summary>The timeline in which this process reads a ledger now. Each recovery with data loss begins a new timeline.</summary>
     Proofs.Timeline TimelineOf(LedgerName ledger) => Proofs.Timeline.First;
 

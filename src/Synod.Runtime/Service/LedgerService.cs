@@ -223,11 +223,6 @@ public abstract partial class LedgerService : ILedgerService
         AnswerAsync(() => FindAndSubmitAsync(ledger, commands, atomic, preview, cancellationToken));
 
     /// <inheritdoc/>
-    public virtual ValueTask<Refusal?> CheckIgnoredKeyAsync(LedgerName ledger, Command posting, CancellationToken cancellationToken) =>
-        AnswerAsync(async () =>
-            await AmbiguityGuard.CheckIgnoredKeyAsync(await FindBooksAsync(ledger, cancellationToken), posting, cancellationToken));
-
-    /// <inheritdoc/>
     public virtual ValueTask<MetadataErasure?> EraseMetadataAsync(
         LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
         AnswerAsync(async () => await (await FindBooksAsync(ledger, cancellationToken)).EraseMetadataAsync(owner, cancellationToken));

@@ -25,7 +25,7 @@ internal sealed class ClientConnection(ISynodClient client, LedgerName ledger, T
         }
         else
         {
-            _results = await client.SubmitManyAsync(ledger, _transactions!, cancellationToken);
+            _results = await client.SubmitManyAsync(ledger, _transactions!, cancellationToken).IncludingFailures();
         }
     }
 

@@ -117,7 +117,7 @@ public sealed class CardWalkTests : IDisposable
     private async Task SubmitAsync(SynodClient client, SubmitTransaction payment)
     {
         (_model, var expected) = _model.Submit(payment);
-        var result = Assert.Single(await client.SubmitManyAsync(Bank, [payment]));
+        var result = Assert.Single(await client.SubmitManyAsync(Bank, [payment]).IncludingFailures());
         Assert.Equal((_step, expected), (_step, result.Problem?.Code ?? "done"));
         _outcomes.Add(expected);
         if (result.IsDone && payment.Pending is not null)

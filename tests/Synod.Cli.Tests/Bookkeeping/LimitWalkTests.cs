@@ -244,7 +244,9 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     {
         if (sent.IsDone)
         {
-            Assert.False((await Client.SubmitAsync(Bank, sent.Transaction with { PastLimits = _random.Next(2) == 0 })).IsNew);
+            // As an item, since the client refuses a single retry whose reservation was released.
+            var again = sent.Transaction with { PastLimits = _random.Next(2) == 0 };
+            Assert.Equal(200, Assert.Single(await Client.SubmitManyAsync(Bank, [again])).Status);
             Note("repeat");
         }
         else if (sent.Transaction is { Replaces: null, Expiries: null })

@@ -18,4 +18,21 @@ public sealed class StrictTests
         Assert.Contains("ambiguous-request", (await server.RunAsync(Interest)).Error, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Ok, (await server.RunAsync(Interest + " --of loan")).Code);
     }
+
+    [Fact]
+    public async Task Neither_a_missing_share_nor_a_released_reservation_is_a_success()
+    {
+        using var directory = new Scratch();
+        await using var server = await RunningServer.StartAsync(new ServerOptions(directory.Data, "http://127.0.0.1:0"));
+        await server.OpenBankAsync();
+        const string Transfer = "transfer --id order --debit cash --credit customers:42";
+        Assert.Equal(ExitCode.Usage, (await server.RunAsync(Transfer + " --of cash")).Code);
+        Assert.Equal(ExitCode.Ok, (await server.RunAsync(Transfer + " --amount 1.00 --pending 1d")).Code);
+        await server.RunAsync("transaction void order");
+
+        var retry = await server.RunAsync(Transfer + " --amount 1.00 --pending 1d");
+
+        Assert.Equal(ExitCode.Refused, retry.Code);
+        Assert.Contains("already-voided", retry.Error, StringComparison.Ordinal);
+    }
 }

@@ -274,7 +274,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         await _server.RunAsync("transaction post p-1 --id s-1 --amounts 4.00");
         await _server.RunAsync("transaction post p-1 --amounts 3.25");
 
-        var list = await _server.RunAsync("transaction list --asset USD/2 --max-amount 4.00 --posted-amounts");
+        var list = await _server.RunAsync("transaction list --asset USD/2 --max-amount 4.00");
 
         Assert.Matches(@"s-1 .* 4\.00 USD +ORD-9 *\n.* p-1 .* 3\.25 USD +ORD-9", list.Out);
     }

@@ -40,12 +40,25 @@ internal sealed class LedgerCaller(SynodClient client, LedgerName ledger)
     private async Task<bool> IsNewAsync(Command command) => command switch
     {
         OpenAccount open => (await client.OpenAccountAsync(ledger, open)).IsNew,
-        SubmitTransaction submit => (await client.SubmitAsync(ledger, submit)).IsNew,
+        SubmitTransaction submit => await IsNewAsync(client.SubmitAsync(ledger, submit)),
         PostPending post => (await client.PostAsync(ledger, post.Id, post.Amounts)).IsNew,
         VoidPending @void => (await client.VoidAsync(ledger, @void.Id)).IsNew,
         ReverseTransaction reverse => (await client.ReverseAsync(ledger, reverse)).IsNew,
         _ => throw new ArgumentException($"Nothing to send: {command}", nameof(command)),
     };
+
+    // The client refuses the repeat of a voided reservation, which the service has accepted. The workload replaces nothing.
+    private static async Task<bool> IsNewAsync(Task<Written<TransactionDetails>> submission)
+    {
+        try
+        {
+            return (await submission).IsNew;
+        }
+        catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.AlreadyVoided)
+        {
+            return false;
+        }
+    }
 
     private static Totals TotalsOf(AccountDetails account) =>
         new(account.DebitsPosted, account.CreditsPosted, account.DebitsPending, account.CreditsPending);

@@ -88,17 +88,18 @@ public partial class Scenario
     public Task A_reservation_is_listed_and_found_with_the_amount_that_it_posted() => RunAsync(async bank =>
     {
         await bank.PayAsync("my:order", 6000, Pending).Is(201);
-        Assert.Equal("my:order", await bank.FindAsync("minAmount=6000&postedAmounts=true"));
+        Assert.Equal("my:order", await bank.FindAsync("minAmount=6000"));
         await bank.PostAsync(Order + "/post", """{"amounts": ["3725"]}""").Is(201);
 
         Assert.Contains("my:order,posted,my:cash,my:ada,USD/2,37.25,", (await bank.CsvAsync("transactions"))[1], StringComparison.Ordinal);
         string[] filters = ["maxAmount=3725", "asset=USD/2&sum=3725", "account=my:ada&maxAmount=3725&order=effective"];
         foreach (var filter in filters)
         {
-            Assert.Equal(("", "my:order"), (await bank.FindAsync(filter), await bank.FindAsync(filter + "&postedAmounts=true")));
+            Assert.Equal(("my:order", ""), (await bank.FindAsync(filter), await bank.FindAsync(filter + "&postedAmounts=false")));
         }
 
-        Assert.Equal(("my:order", ""), (await bank.FindAsync("minAmount=6000"), await bank.FindAsync("minAmount=6000&postedAmounts=true")));
+        Assert.Equal("", await bank.FindAsync("minAmount=6000"));
+        Assert.Equal("my:order", await bank.FindAsync("minAmount=6000&postedAmounts=false"));
         await bank.GetAsync("transactions?postedAmounts=yes").IsMalformed("query.postedAmounts");
     });
 

@@ -11,7 +11,7 @@ public class BatchTests
             .Answers(201, Results(("d", 201)));
 
         var results = await service.RunAsync(service.Client().SubmitManyAsync(
-            Samples.Bank, [.. "abcd".Select(c => Samples.Transaction(c.ToString(), 1))]));
+            Samples.Bank, [.. "abcd".Select(c => Samples.Transaction(c.ToString(), 1))]).IncludingFailures());
 
         Assert.Equal(["a", "b", "c", "d"], results.Select(r => r.Id));
         Assert.Equal([201, 200, 422, 201], results.Select(r => r.Status));
@@ -28,7 +28,7 @@ public class BatchTests
             .Answers(207, Results(("a", 503), ("b", 503)));
 
         var results = await service.RunAsync(service.Client().SubmitManyAsync(
-            Samples.Bank, [Samples.Transaction("a", 1), Samples.Transaction("b", 1)]));
+            Samples.Bank, [Samples.Transaction("a", 1), Samples.Transaction("b", 1)]).IncludingFailures());
 
         Assert.Equal([504, 503], results.Select(r => r.Status));
         Assert.All(results, r => Assert.False(r.IsDone));
@@ -45,7 +45,7 @@ public class BatchTests
             .Breaks(error);
 
         var results = await service.RunAsync(service.Client().SubmitManyAsync(
-            Samples.Bank, [Samples.Transaction("a", 1), Samples.Transaction("b", 1)]));
+            Samples.Bank, [Samples.Transaction("a", 1), Samples.Transaction("b", 1)]).IncludingFailures());
 
         Assert.Equal([201, status], results.Select(r => r.Status));
     }

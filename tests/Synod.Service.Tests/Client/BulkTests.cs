@@ -16,7 +16,7 @@ public class BulkTests
             .Answers(200, Results(BulkResult.Done(isRepeat: true, 1, 5, 10, default)), null, BulkResults.MediaType);
         var sent = "abc".Select(c => Samples.Transaction(c.ToString(), 1)).ToArray();
 
-        var results = await service.RunAsync(service.Client().SubmitBulkAsync(Samples.Bank, sent));
+        var results = await service.RunAsync(service.Client().SubmitBulkAsync(Samples.Bank, sent).IncludingFailures());
 
         Assert.Equal(
             [new ItemResult("a", 201, 0, 4, 9), new ItemResult("b", 200, 1, 5, 10), new ItemResult("c", 422, Problem: results[2].Problem)],

@@ -80,7 +80,7 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertSameAsync(client => client.SubmitBatchAsync(Shop, [capped], preview: true));
         Assert.Equal(capped.Bounds, (await _app.Ledger.SubmitAsync(Shop, capped)).Value.Bounds);
         await AssertSameAsync(client => client.ReadTransactionAsync(Shop, capped.Id));
-        await AssertSameAsync(client => client.SubmitBatchAsync(Shop, [capped, other]));
+        await AssertSameAsync(client => client.SubmitBatchAsync(Shop, [capped, other]).IncludingFailures());
         await AssertSameAsync(async client => (await Assert.ThrowsAsync<SynodProblemException>(
             () => client.SubmitBatchAsync(Shop, [Wallet(Ada), other], atomic: true))).Problem.Item!.Value);
         await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitBatchAsync(Shop, [new StateBalance(Ada)]));
@@ -441,8 +441,8 @@ public sealed class SameCallsTests : IAsyncLifetime
         SubmitTransaction[] batch =
             [Pay("b-1", 1), Pay("b-2", 0), Pay("b-0", 5), Pay("b-3", 9) with { Transfers = [new(Ada, Bank, new(9_999))] }];
 
-        var inProcess = await _app.Ledger.SubmitManyAsync(Shop, batch);
-        var again = await _app.OverHttp.SubmitManyAsync(Shop, batch);
+        var inProcess = (await Assert.ThrowsAsync<SynodItemsFailedException>(() => _app.Ledger.SubmitManyAsync(Shop, batch))).Results;
+        var again = (await Assert.ThrowsAsync<SynodItemsFailedException>(() => _app.OverHttp.SubmitManyAsync(Shop, batch))).Results;
 
         Assert.Equal([201, 400, 200, 422], inProcess.Select(item => item.Status));
         Assert.Equal([200, 400, 200, 422], again.Select(item => item.Status));

@@ -62,8 +62,8 @@ public sealed class ShownAmountTests : IDisposable
 
     private async Task<ItemResult> CompareWithPreviewAsync(Command command)
     {
-        var preview = (await Books.SubmitBatchAsync(Shop, [command], preview: true))[0];
-        var real = (await Books.SubmitBatchAsync(Shop, [command]))[0];
+        var preview = (await Books.SubmitBatchAsync(Shop, [command], preview: true).IncludingFailures())[0];
+        var real = (await Books.SubmitBatchAsync(Shop, [command]).IncludingFailures())[0];
 
         // The next block of the holders' shard begins with the lapses.
         await Books.OpenAccountsAsync(Shop, [new OpenAccount(AccountId.Parse($"home:{_count}"), Points)]);

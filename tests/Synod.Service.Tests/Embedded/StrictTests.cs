@@ -85,6 +85,37 @@ public sealed class StrictTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("/transactions/order/post", "{}", "{'amounts': null}")]
+    [InlineData("/transactions/order/post", "{'id': 'ship'}", "{'id': 'ship', 'total': null}")]
+    [InlineData("/transactions/order/post", "{'amounts': ['1'], 'total': null}", "{'amounts': ['1'], 'id': null}")]
+    [InlineData(
+        "/transactions/top-up/reverse", "{'id': 'r', 'pastOverdraft': true}", "{'id': 'r', 'pastOverdraft': true, 'amounts': null}")]
+    public async Task A_null_is_refused_until_its_request_is_recorded(string path, string plain, string withNull)
+    {
+        await using var app = await StartAsync(shards: 4);
+
+        Assert.Equal(Ambiguous, await PostAsync(path, withNull));
+        Assert.Equal("201", await PostAsync(path, plain));
+        Assert.Equal("200", await PostAsync(path, withNull));
+    }
+
+    [Fact]
+    public async Task A_null_refuses_its_own_item_or_all_new_items_of_its_batch()
+    {
+        await using var app = await StartAsync();
+        var (first, endless) = (Pay("a", "ada", "'1'"), Pay("b", "ada", "'1'", more: ", 'pending': {'timeout': null}"));
+        var malformed = Pay("c", "ada", "'0'", more: ", 'pending': {'timeout': null}");
+        const string Post = "{'post': {'transaction': 'order', 'amounts': null}}";
+        const string Void = "{'void': {'transaction': 'order'}}";
+
+        Assert.Equal(Ambiguous, await PostAsync("/transactions", endless));
+        Assert.Equal("207 400 201 422", await PostAsync("/transactions", $"[{malformed}, {first}, {endless}]"));
+        var items = $"{Post}, {{'submit': {first}}}, {{'submit': {endless}}}";
+        Assert.Equal("200 422 200 422", await PostAsync("/batches", $"{{'items': [{items}]}}"));
+        Assert.Equal("200 200 422", await PostAsync("/batches", $"{{'items': [{{'submit': {first}}}, {Void}], 'preview': null}}"));
+    }
+
     private static string Pay(string id, string debit, string amount, string credit = "sales", string more = "") =>
         $"{{'id': '{id}', 'transfers': [{{'debit': '{debit}', 'credit': '{credit}', 'amount': {amount}}}]{more}}}";
 

@@ -52,7 +52,7 @@ public class SynodTestLedgerTests
             Shop, new SubmitTransaction(Order, new Transfer(AccountId.Parse("bank"), Accounts[0], new Amount(10))));
 
         var results = await Task.WhenAll(
-            Enumerable.Range(0, 40).Select(i => client.SubmitManyAsync(Shop, [Pay($"t-{i}", 0, 1 + (i % 7))])));
+            Enumerable.Range(0, 40).Select(i => client.SubmitManyAsync(Shop, [Pay($"t-{i}", 0, 1 + (i % 7))]).IncludingFailures()));
 
         Assert.Equal(10, results.Count(result => result[0].IsDone));
     }

@@ -10,6 +10,7 @@ import httpx
 
 from . import models as api
 from ._async_transport import MAX_PAGE, AsyncRoute, AsyncTransport, submit_batch
+from ._released import unless_released
 from ._retry import RetryPolicy
 from ._wire import decode
 from .errors import ProtocolError, SecretLost
@@ -220,13 +221,16 @@ class AsyncTransactions:
         id: str,
         transfers: Sequence[api.Transfer | api.TransferRequest],
         *,
-        timeout: int | None = None,  # noqa: ASYNC109 (the reservation's, not the call's)
-        post_at: api.When | None = None,
+        timeout: int | api.Omitted = api.OMITTED,  # noqa: ASYNC109 (the reservation's, not the call's)
+        post_at: api.When | api.Omitted = api.OMITTED,
         **options: Unpack[api.TransactionOptions],
     ) -> api.Transaction:
-        """Reserves amounts, for `timeout` seconds or until `post_at`. A repeat succeeds even after expiry: check `status`."""
+        """Reserves amounts, for `timeout` seconds or until `post_at`.
+
+        A repeat raises `AlreadyExpired`, `AlreadyVoided` or `AlreadyReplaced` if the amounts were released since.
+        """
         request = api.TransactionRequest(id=id, transfers=transfers, pending=api.Pending(timeout=timeout, post_at=post_at), **options)
-        return await self._route.create("POST", api.Transaction, request)
+        return unless_released(await self._route.create("POST", api.Transaction, request))
 
     async def submit_many(self, transactions: Iterable[api.TransactionRequest]) -> builtins.list[api.ItemResult]:
         """Submits up to 8,192 independent transactions. Raises `ItemsFailed` unless all succeed."""
@@ -242,7 +246,8 @@ class AsyncTransactions:
 
     async def reverse(self, original: str, *, id: str, **options: Unpack[api.ReverseOptions]) -> api.Transaction:
         """Refunds a posted transaction or a part of it, and returns the refund."""
-        return await self._route.at(original, "reverse").create("POST", api.Transaction, api.ReverseRequest(id=id, **options))
+        request = api.ReverseRequest(id=id, **options)
+        return unless_released(await self._route.at(original, "reverse").create("POST", api.Transaction, request))
 
     async def get(self, id: str, **query: Unpack[api.TransactionQuery]) -> api.Transaction:
         """A transaction as it is now."""

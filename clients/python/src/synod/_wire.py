@@ -9,7 +9,7 @@ from functools import cache
 from typing import Any, TypeAlias, TypeVar, cast, get_args, get_origin
 from urllib.parse import quote, urlencode
 
-from ._values import Amount
+from ._values import OMITTED, Amount
 from .errors import ProtocolError
 
 T = TypeVar("T")
@@ -67,12 +67,15 @@ def _writer(kind: Any) -> _Convert:
         return dict
     if not is_dataclass(kind):
         raise TypeError(f"A request cannot have a {kind.__name__}.")
-    layout = [(field.name, _camel(field.name), _has_amount(field.type)) for field in fields(kind)]
+    layout = [(field.name, _camel(field.name), _has_amount(field.type), field.default is OMITTED) for field in fields(kind)]
 
     def write(model: object) -> object:
-        written = {}
-        for name, key, has_amount in layout:
-            if (value := getattr(model, name)) is not None:
+        written: dict[str, object] = {}
+        for name, key, has_amount, sends_none in layout:
+            value = getattr(model, name)
+            if value is None and sends_none:
+                written[key] = None
+            elif value is not None and value is not OMITTED:
                 written[key] = _write_amount(value) if has_amount else value
         return written
 

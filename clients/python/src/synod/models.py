@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal, TypedDict
 
-from ._values import Amount, When
+from ._values import OMITTED, Amount, Omitted, When
 
 __all__ = [
     "Account",
@@ -80,6 +80,8 @@ __all__ = [
     "MetadataVersion",
     "MetadataVersions",
     "MovedTransaction",
+    "OMITTED",
+    "Omitted",
     "OpenedAccount",
     "Pending",
     "PendingRefund",
@@ -1302,11 +1304,11 @@ class MetadataChangeOptions(TypedDict, total=False):
 class PostRequest:
     """How to post a pending transaction."""
 
-    id: str | None = None
+    id: str | Omitted = OMITTED
     """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
-    amounts: Sequence[Amount] | None = None
+    amounts: Sequence[Amount] | Omitted = OMITTED
     """One amount for each transfer; by default, all that remains."""
-    total: Amount | None = None
+    total: Amount | Omitted = OMITTED
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
@@ -1315,11 +1317,11 @@ class PostRequest:
 class PostOptions(TypedDict, total=False):
     """The optional fields of `PostRequest`, as keyword arguments."""
 
-    id: str | None
+    id: str
     """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
-    amounts: Sequence[Amount] | None
+    amounts: Sequence[Amount]
     """One amount for each transfer; by default, all that remains."""
-    total: Amount | None
+    total: Amount
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
@@ -1329,7 +1331,7 @@ class PostOptions(TypedDict, total=False):
 class PendingRefund:
     """Reserves the refund instead of posting it. The original counts as refunded, unless this is voided or expires."""
 
-    timeout: int | None = None
+    timeout: int | Omitted = OMITTED
     """Seconds until it expires. Default: never."""
 
 
@@ -1345,7 +1347,7 @@ class ReverseRequest:
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
-    amounts: Sequence[Amount] | None = None
+    amounts: Sequence[Amount] | Omitted = OMITTED
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None = None
     """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
@@ -1366,7 +1368,7 @@ class ReverseOptions(TypedDict, total=False):
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
-    amounts: Sequence[Amount] | None
+    amounts: Sequence[Amount]
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None
     """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
@@ -1380,11 +1382,11 @@ class ReverseOptions(TypedDict, total=False):
 
 @dataclass(kw_only=True, slots=True)
 class Formula:
-    share: str | None = None
+    share: str | Omitted = OMITTED
     """The multiple of the account's free balance, rounded down; 1 if only a maximum is given."""
-    of: str | None = None
+    of: str | Omitted = OMITTED
     """The account; the debited one if left out."""
-    at_most: Amount | None = None
+    at_most: Amount | Omitted = OMITTED
     """The maximum, in minor units."""
 
 
@@ -1406,9 +1408,9 @@ class TransferRequest:
 class Pending:
     """Reserves the amounts instead of posting them."""
 
-    timeout: int | None = None
+    timeout: int | Omitted = OMITTED
     """Seconds until it expires. Default: never."""
-    post_at: When | None = None
+    post_at: When | Omitted = OMITTED
     """When it is posted automatically: RFC 3339, or a day of the ledger. Not with a timeout."""
 
 
@@ -1509,11 +1511,11 @@ class WebhookOptions(TypedDict, total=False):
 @dataclass(kw_only=True, slots=True)
 class PostItem:
     transaction: str
-    id: str | None = None
+    id: str | Omitted = OMITTED
     """Creates a separate transaction with this id, which can be refunded by itself. The rest stays reserved."""
-    amounts: Sequence[Amount] | None = None
+    amounts: Sequence[Amount] | Omitted = OMITTED
     """One amount for each transfer; by default, all that remains."""
-    total: Amount | None = None
+    total: Amount | Omitted = OMITTED
     """Instead of amounts, if it was reserved with a total: the sum to post, taken from its transfers in order."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
@@ -1535,7 +1537,7 @@ class ReverseItem:
     """The refund's own metadata: at most 64 pairs and 4,096 bytes."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
-    amounts: Sequence[Amount] | None = None
+    amounts: Sequence[Amount] | Omitted = OMITTED
     """One amount for each transfer of the original, 0 allowed. Default: all that is left, but nothing of an expired grant."""
     past_overdraft: bool | None = None
     """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
@@ -1587,14 +1589,14 @@ class GrantExpiryRequest:
 
     expires_at: When
     """The new expiry, not in the past. A day means its start. The word now ends the grants permanently."""
-    account: str | None = None
+    account: str | Omitted = OMITTED
     """Only the grants to this account. Default: all."""
 
 
 class GrantExpiryOptions(TypedDict, total=False):
     """The optional fields of `GrantExpiryRequest`, as keyword arguments."""
 
-    account: str | None
+    account: str
     """Only the grants to this account. Default: all."""
 
 
@@ -1817,7 +1819,7 @@ class TransactionFilter(TypedDict, total=False):
     sum: Amount | None
     """With asset: only transactions whose accounts' positive net debits add up to this."""
     posted_amounts: bool | None
-    """true: match a pending transaction that was posted by the amounts that it posted, and not those it reserved."""
+    """false: match a pending transaction that was posted by the amounts that it reserved. Default: true."""
     order: Literal["desc", "effective"] | None
     """desc: as they were recorded, newest first. effective: posted transactions, by their effective date, newest first."""
     period: str | None

@@ -92,7 +92,7 @@ public sealed partial class OrleansClient : Machines
             ListAccounts { Match: { } match } q => grain.ListMatchingAsync(match, q.Filter, q.After, q.Limit, token),
             ListAccounts q => grain.ListAccountsAsync(q.Filter, q.After, q.Limit, token),
             ListGrants q => grain.ListGrantsAsync(q.Filter, q.After, q.Limit, token),
-            ListTransactions { PostedAmounts: true } => null,
+            ListTransactions { PostedAmounts: false } => null,
             ListTransactions { PartOf: { } pending } q => grain.ListCapturesAsync(pending, q.Filter, q.After, q.Limit, token),
             ListTransactions q => grain.ListTransactionsAsync(q.Filter, q.After, q.Limit, token),
             ReadEvents q => grain.ReadEventsAsync(q.Filter, q.From, q.Limit, q.Wait, token),

@@ -11,7 +11,7 @@ public class PendingTests(QuietHost quiet) : IClassFixture<QuietHost>
     [Theory]
     [InlineData(null, "2500")]
     [InlineData("{}", "2500")]
-    [InlineData("""{"amounts":null}""", "2500")]
+    [InlineData("""{"effectiveAt":null}""", "2500")]
     [InlineData("""{"amounts":["1000"]}""", "1000")]
     public async Task A_reservation_is_posted_once(string? body, string amount)
     {

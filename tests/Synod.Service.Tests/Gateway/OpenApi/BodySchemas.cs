@@ -57,9 +57,11 @@ internal static class BodySchemas
         {
             case ("TransferRequest", "amount"):
                 // NSwag uses only the first choice that cannot be null.
-                var digits = OptionalText(Patterns.Amount);
-                digits.Type = JsonSchemaType.String;
-                member.OneOf = [digits, Formula(), new OpenApiSchema { Type = JsonSchemaType.Null }];
+                member.OneOf = [Text(Patterns.Amount), Formula(), new OpenApiSchema { Type = JsonSchemaType.Null }];
+                break;
+            case ("PendingRequest" or "PendingRefundRequest" or "BoundRequest", _):
+                // Null is ambiguous in their fields.
+                member.Type &= ~JsonSchemaType.Null;
                 break;
             case ("Problem", "type"):
                 member.Enum = [.. ProblemType.All.Select(problem => problem.Urn).Distinct().Select(urn => (JsonNode)urn)];
@@ -67,20 +69,13 @@ internal static class BodySchemas
         }
     }
 
-    private static OpenApiSchema OptionalText(string pattern, string? description = null) => new()
+    private static OpenApiSchema Text(string pattern, string? description = null) => new()
     {
-        Type = JsonSchemaType.String | JsonSchemaType.Null,
+        Type = JsonSchemaType.String,
         Pattern = pattern,
         Format = Formats.Of(pattern),
         Description = description,
     };
-
-    private static OpenApiSchema TextWithoutNull(string pattern, string description)
-    {
-        var text = OptionalText(pattern, description);
-        text.Type = JsonSchemaType.String;
-        return text;
-    }
 
     private static OpenApiSchema Formula() => new()
     {
@@ -88,11 +83,11 @@ internal static class BodySchemas
         AdditionalPropertiesAllowed = false,
         Properties = new Dictionary<string, IOpenApiSchema>
         {
-            ["share"] = TextWithoutNull(
+            ["share"] = Text(
                 "^[1-9][0-9]{0,19}(/[1-9][0-9]{0,19})?$",
                 "The multiple of the account's free balance, rounded down; 1 if only a maximum is given."),
-            ["of"] = OptionalText(Patterns.Id, "The account; the debited one if left out."),
-            ["atMost"] = TextWithoutNull(Patterns.Amount, "The maximum, in minor units."),
+            ["of"] = Text(Patterns.Id, "The account; the debited one if left out."),
+            ["atMost"] = Text(Patterns.Amount, "The maximum, in minor units."),
         },
     };
 }

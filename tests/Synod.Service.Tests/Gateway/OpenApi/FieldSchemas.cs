@@ -40,7 +40,7 @@ internal sealed class FieldSchemas(OpenApiOperationTransformerContext context, C
             var member = await OfAsync(row.Type);
             member.Description = row.Description ?? member.Description;
             members[row.Name] = member;
-            if (!row.IsRequired)
+            if (!row.IsRequired && !table.NeverNull.Contains(row.Name))
             {
                 // Null counts as an absent field, and has to fit both the type and the enum.
                 member.Type |= JsonSchemaType.Null;
