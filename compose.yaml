@@ -41,19 +41,19 @@ services:
     <<: *machine
     hostname: machine-1
     ports: ['127.0.0.1:5081:8080']
-    volumes: ['machine-1:/app/data', 'keys:/keys:ro']
+    volumes: ['machine-1:/app/data', 'keys:/keys']
 
   machine-2:
     <<: *machine
     hostname: machine-2
     ports: ['127.0.0.1:5082:8080']
-    volumes: ['machine-2:/app/data', 'keys:/keys:ro']
+    volumes: ['machine-2:/app/data', 'keys:/keys']
 
   machine-3:
     <<: *machine
     hostname: machine-3
     ports: ['127.0.0.1:5083:8080']
-    volumes: ['machine-3:/app/data', 'keys:/keys:ro']
+    volumes: ['machine-3:/app/data', 'keys:/keys']
 
 volumes:
   server:

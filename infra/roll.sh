@@ -23,7 +23,7 @@ optional_settings='SYNOD_SILO_CPUS:siloCpus SYNOD_FAILOVER_AFTER:failoverAfter S
   SYNOD_ORIGIN:origin SYNOD_SERVICE_ID:serviceId SYNOD_FIRST_KEY:firstKey SYNOD_PUBLIC_URL:publicUrl SYNOD_ISSUER:issuer
   SYNOD_AUDIENCE:audience SYNOD_PERMISSIONS_CLAIM:permissionsClaim SYNOD_CONSOLE_CLIENT_ID:consoleClientId
   SYNOD_CONSOLE_SCOPE:consoleScope SYNOD_WARN_BACKUP_AGE:warnBackupAge SYNOD_SLEEP_AFTER:sleepAfter SYNOD_MAX_FORMAT:maxFormat
-  SYNOD_STATE_LIMIT_MIB:stateLimitMib SYNOD_PROTECT:mustExist SYNOD_GRAIN_STORAGE:grainStorage'
+  SYNOD_STATE_LIMIT_MIB:stateLimitMib SYNOD_GRAIN_STORAGE:grainStorage'
 
 fail() {
   echo "roll.sh: $*" >&2
@@ -193,7 +193,7 @@ with_template() {
     sleepAfter="${SYNOD_SLEEP_AFTER-}" \
     maxFormat="${SYNOD_MAX_FORMAT-}" \
     stateLimitMib="${SYNOD_STATE_LIMIT_MIB-}" \
-    mustExist="${SYNOD_PROTECT:-false}" \
+    mustExist="$must_exist" \
     secretVersions="$secret_versions" \
     store="$SYNOD_STORE" \
     environmentName="$AZURE_ENV_NAME" \
@@ -322,9 +322,30 @@ start() {
   wait_until "silo-$1 does not start." runs_alone "$1"
 }
 
-# require_whole NUMBERS: all silos must be whole. These have just started.
+# True if a silo has ever opened its port, which it does only once there is a store.
+has_store() {
+  for n in $present $surplus; do
+    ask containerapp show --name "silo-$n" --query properties.latestReadyRevisionName
+    [ -z "$answer" ] || return 0
+  done
+  return 1
+}
+
+# A silo has no lasting disk, so it cannot tell a lost store from a first start. Only this short-lived revision may create a store.
+create_store() {
+  echo "Creating the store"
+  for n in $present; do stop "$n"; done
+  lasting=$suffix
+  suffix=$lasting-new must_exist=false
+  start 0
+  require_whole 0 0
+  suffix=$lasting must_exist=true
+  stop 0
+}
+
+# require_whole STARTED [ASKED]: the asked silos, by default all, must be whole. A failure shows the logs of those that have just started.
 require_whole() {
-  are whole "$patience" "$all" ||
+  are whole "$patience" "${2-$all}" ||
     fail_with_logs "$1" "The silos are not whole after $patience s, so no further one is stopped. 'synod status' says why."
 }
 
@@ -443,7 +464,7 @@ upgrade_store() {
   echo "The store is upgraded."
 }
 
-force=false together=false upgrade=false rebuild='' scale_to=''
+must_exist=true force=false together=false upgrade=false rebuild='' scale_to=''
 case $#:${1-} in
   1:--together) together=true && shift ;;
   1:--upgrade-store) upgrade=true && shift ;;
@@ -539,6 +560,10 @@ elif [ -n "$rebuild" ]; then
   exists "$rebuild" || fail "There is no silo-$rebuild."
   [ "$rebuild" -lt "$count" ] || fail "silo-$rebuild is beyond SYNOD_SILO_COUNT. 'infra/roll.sh --scale $count' removes it."
   roll "$rebuild"
+elif [ "${SYNOD_PROTECT-}" != true ] && ! has_store; then
+  create_store
+  for n in $all; do start "$n"; done
+  require_whole "$all"
 elif $together || [ -z "$present" ]; then
   for n in $present; do stop "$n"; done
   for n in $unlike; do [ "$n" -lt "$count" ] || stop "$n"; done

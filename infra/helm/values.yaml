@@ -29,7 +29,7 @@ tlsSecret: ''
 # Refuses features that would raise the store's format above this, so that a rollback stays possible. At least 11, or 0 for no limit.
 maxFormat: 0
 
-# Refuses to create a store, so that an emptied database or volume does not become a new service. Set it after the first start.
+# The pods create no store once one of them has been ready. True forbids it from the start, as for a database that you have restored.
 mustExist: false
 
 # More options of `synod serve` or `synod silo`, such as [--log, json], and more variables, as a container has them.

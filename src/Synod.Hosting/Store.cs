@@ -68,11 +68,6 @@ public abstract class Store : IAsyncDisposable
     /// <summary>The directories of the acceptors on this machine's disks.</summary>
     protected virtual IEnumerable<string> AcceptorDirectories => [];
 
-    /// <summary>Notes on this machine that a store elsewhere has API keys, so that no open one takes its place unnoticed.</summary>
-    public virtual void RememberKeys()
-    {
-    }
-
     /// <summary>Runs a later step of the process's start. A store whose opening waits out an outage repeats the step likewise.</summary>
     public virtual Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) => run();
 

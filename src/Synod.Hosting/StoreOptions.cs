@@ -14,7 +14,11 @@ public static class StoreOptions
     /// <summary>The beginning of every <see cref="DefaultOrigin"/>.</summary>
     public const string DefaultOriginPrefix = "synod/";
 
+    /// <summary>How a store on nodes or tables gets a new timeline, as the end of a sentence.</summary>
+    public const string RestoreAfterLoss = "run 'synod backup' on this one, and 'synod restore --replace --after-loss' into a new place";
+
     private const string MustExistRule = "--must-exist (MustExist in .NET) forbids creating one";
+    private const string SuccessorRule = "A new store would forget its revoked keys, and could sign a second history";
 
     // An origin is `<prefix>/<ledger>/<shard>` and has at most 255 bytes in an entry (docs/reference/formats.md, "Entry").
     private const int MaxOriginLength = 255 - 1 - 63 - 1 - 3;
@@ -50,8 +54,18 @@ public static class StoreOptions
         $"There is no store in '{place}', and {MustExistRule}. "
         + "Correct the location, bring the store back, or run 'synod restore'. For a first start, leave the option out.";
 
-    /// <summary>True if a start has failed with <see cref="Missing"/>. Each kind of store has its own exception for it.</summary>
-    public static bool IsMissing(Exception refusal) => refusal.Message.Contains(MustExistRule, StringComparison.Ordinal);
+    /// <summary>The refusal to create a store in the place of one that is remembered.</summary>
+    /// <param name="place">Where the store would be.</param>
+    /// <param name="memory">The file or folder that remembers the earlier store.</param>
+    /// <param name="evidence">What it says, as the end of a sentence about it.</param>
+    public static string Lost(string place, string memory, string evidence) =>
+        $"There is no store in '{place}', but '{memory}' {evidence}. {SuccessorRule}. "
+        + "Mount the volume, or correct the location. If the store is lost, run 'synod restore --replace --after-loss' with its backup. "
+        + $"If you need none of its books and receipts, delete '{memory}' to begin anew.";
+
+    /// <summary>True if a start has failed with <see cref="Missing"/> or <see cref="Lost"/>, whatever the exception's type.</summary>
+    public static bool IsMissing(Exception refusal) =>
+        new[] { MustExistRule, SuccessorRule }.Any(rule => refusal.Message.Contains(rule, StringComparison.Ordinal));
 
     /// <summary>How these options differ from what a store was created with, in a sentence; null if they do not.</summary>
     /// <param name="store">The store's place.</param>

@@ -30,9 +30,6 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 
     /// <summary>True if the process holds the lock of <see cref="IndexDirectory.OwnAsync"/>.</summary>
     internal bool OwnsIndex { get; init; }
-
-    /// <summary>False in an application's own silo, which only warns when it replaces a remembered store.</summary>
-    internal bool RefusesSuccessor { get; init; }
 }
 
 /// <summary>A <see cref="TablesStore"/> whose slots are grains. Silos on any number of machines share it.</summary>
@@ -69,7 +66,7 @@ public sealed class TablesSiloStore : ForwardingSiloStore
                 backend, location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
                 id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
                 new IndexSettings(location.IndexBlobs, location.IndexCacheMib), options.MaxFormat,
-                new CreationRules(options.Data, options.MustExist, location.RefusesSuccessor), cancellationToken));
+                new CreationRules(options.Data, options.MustExist), cancellationToken));
         }
         catch (TableStoreException error)
         {

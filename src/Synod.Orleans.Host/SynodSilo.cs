@@ -173,7 +173,6 @@ internal sealed class SynodSilo : IAsyncDisposable
                 await output.WriteLineAsync(Store.CreationNotice);
             }
 
-            host.Access.OnKeys = store.RememberKeys;
             await store.RunStartStepAsync(() => host.OpenAccessAsync(store.Keys!, store.Signer, cancellationToken), cancellationToken);
             return kind;
         }

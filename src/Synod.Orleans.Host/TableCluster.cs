@@ -35,7 +35,6 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
                 {
                     ServiceId = options.ServiceId,
                     OwnsIndex = options.HasExclusiveIndex,
-                    RefusesSuccessor = true,
                     LosslessFailover = options.LosslessFailover,
                     IndexBlobs = options.IndexBlobs,
                     IndexCacheMib = options.IndexCacheMib,
@@ -49,7 +48,6 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
             {
                 ServiceId = options.ServiceId,
                 OwnsIndex = options.HasExclusiveIndex,
-                RefusesSuccessor = true,
                 IndexBlobs = options.IndexBlobs,
                 IndexCacheMib = options.IndexCacheMib,
             },

@@ -40,7 +40,4 @@ public sealed class PostgresLocation(IReadOnlyList<string> connections, string s
 
     /// <summary>True if the process holds the lock of the index's directory.</summary>
     internal bool OwnsIndex { get; init; }
-
-    /// <summary>False in an application's own silo, which only warns when it replaces a remembered store.</summary>
-    internal bool RefusesSuccessor { get; init; }
 }

@@ -51,9 +51,6 @@ public abstract class ForwardingSiloStore(Store store) : SiloStore
     public override Task<string>? Upgraded => store.Upgraded;
 
     /// <inheritdoc/>
-    public override void RememberKeys() => store.RememberKeys();
-
-    /// <inheritdoc/>
     public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>
         store.RunStartStepAsync(run, cancellationToken);
 

@@ -46,11 +46,7 @@ internal sealed partial class HostedStore : IAsyncDisposable
 
         try
         {
-            var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System)
-            {
-                OnKeys = store.RememberKeys,
-                Keyless = keyless,
-            };
+            var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System) { Keyless = keyless };
             await store.RunStartStepAsync(() => access.OpenAsync(keys, cancellationToken), cancellationToken);
             return (store, access);
         }

@@ -12,7 +12,7 @@ public sealed class SynodSiloOptions
     /// <summary>
     /// The directory of the store, made if it is missing; null for <c>./data</c>. If the votes are elsewhere, it is this silo's own. It
     /// holds the index, and the files by which the silo notices an emptied or restored store. Keep it across restarts. Without it, the
-    /// index is temporary and that protection is off.
+    /// index is temporary, and those files are beside the signing key.
     /// </summary>
     public string? Data { get; set; }
 

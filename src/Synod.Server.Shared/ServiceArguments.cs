@@ -74,8 +74,9 @@ internal sealed class ServiceArguments(OptionMaker make)
         "On PostgreSQL, lossless declares that only synchronous replicas are promoted, so that a failover needs no 'synod store confirm'. "
         + "The database keeps the value. Default: the stored one, at first confirm.");
 
-    private readonly Option<bool> _mustExist = make.Flag(
-        "--must-exist", "Refuse to create a store, so that a lost one does not look new. Set it after the first start.");
+    // A single server reads this variable too, so that an orchestrator can set it without changing the command line.
+    private readonly Option<bool> _mustExist = new OptionMaker(Environment.GetEnvironmentVariable).Flag(
+        "--must-exist", "Refuse to create a store. Set it after the first start if the signing key's folder is read-only or temporary.");
 
     private readonly Option<int?> _indexCacheMib = make.Number(
         "--index-cache-mib",

@@ -198,7 +198,7 @@ public sealed class SynodServer : IAsyncDisposable
                 _backend, options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
                 new IndexSettings(options.IndexBlobs, options.IndexCacheMib), options.MaxFormat,
-                new CreationRules(options.Data, options.MustExist, RefusesSuccessor: true), cancellationToken);
+                new CreationRules(options.Data, options.MustExist), cancellationToken);
         }
         catch (Exception e) when (e is TableStoreException or StoreDirectoryException)
         {
@@ -276,7 +276,6 @@ public sealed class SynodServer : IAsyncDisposable
         _ = _store.Upgraded?.ContinueWith(_upgraded.TrySetFromTask, TaskScheduler.Default);
         try
         {
-            _host.Access.OnKeys = _store.RememberKeys;
             await _host.OpenAccessAsync(_store.Keys!, _store.Signer, cancellationToken);
         }
         catch

@@ -26,6 +26,9 @@ public sealed class AzureBackend : ITableBackend
     }
 
     /// <inheritdoc/>
+    public bool IsEmulator(string connection) => new Uri(Connect(connection).Address).IsLoopback;
+
+    /// <inheritdoc/>
     public IIndexBlobs ConnectIndex(string connection) => new AzureIndexBlobs(connection);
 
     /// <inheritdoc/>

@@ -55,11 +55,11 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
 
     /// <inheritdoc/>
     public IEnumerable<string> Warnings => All()
-        .SelectMany(database => new[] { _memory is { HasDirectory: true } ? database.RestartWarning : null, database.ConnectionWarning })
+        .SelectMany(database => new[] { _memory is null ? null : database.RestartWarning, database.ConnectionWarning })
         .Prepend(_memory?.Warning).OfType<string>().Distinct();
 
     /// <inheritdoc/>
-    public void RememberCommits(string? directory) => _memory ??= new CommitMemory(directory, All);
+    public void RememberCommits(string directory) => _memory ??= new CommitMemory(directory, All);
 
     /// <inheritdoc/>
     public ITableService Connect(string connection) => new PostgresService(Open(connection));

@@ -49,6 +49,7 @@ public class HistoryRecorderTests
             Assert.True(LedgerHistory.Check(recorder.Calls).IsLinearizable);
         }
 
+        Storage.Sqlite.SqliteStoreDirectory.Promote(backup.FullName, Proofs.Timeline.First);
         await using (var server = await MortalServer.StartAsync(backup.FullName))
         {
             await CallAsync(recorder, server, ReadT);

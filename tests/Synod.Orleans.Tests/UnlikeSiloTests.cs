@@ -76,6 +76,7 @@ public sealed class UnlikeSiloTests : IDisposable
             File.Copy(file, Path.Combine(_scratch["copy"], Path.GetFileName(file)));
         }
 
+        Storage.Sqlite.SqliteStoreDirectory.Promote(_scratch["copy"], Proofs.Timeline.First);
         await using var first = await TheirSilo.WithLedgerAsync(_scratch.Data);
 
         var refused = await Assert.ThrowsAsync<SiloRefusedException>(() => TheirSilo.WithLedgerAsync(_scratch["copy"], first));

@@ -111,15 +111,22 @@ volumes:
   {{- end }}
 {{- end }}
 
-{{/* The common part of all containers. It ends within the list of mounts. */}}
-{{- define "synod.container" -}}
+{{- define "synod.image" -}}
 image: {{ printf "%s:%v" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+{{- end }}
+
+{{/* The common part of all containers that run synod. It ends within the list of mounts. */}}
+{{- define "synod.container" -}}
+{{ include "synod.image" . }}
 env:
+  # From first-start.yaml.
+  - name: SYNOD_MUST_EXIST
+    valueFrom: { configMapKeyRef: { name: {{ include "synod.name" . }}-store, key: mustExist, optional: true } }
   - name: POD_IP
     valueFrom: { fieldRef: { fieldPath: status.podIP } }
   {{- with .Values.env }}

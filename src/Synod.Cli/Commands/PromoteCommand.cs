@@ -16,11 +16,18 @@ internal static class PromoteCommand
 {
     private const int MaxNamed = 10;
 
+    private const string NodeAfterLoss = "A node that has lost votes must not vote again. Start it, and run 'synod acceptors replace'. "
+        + "If no majority is left, stop all nodes, run 'synod backup', and then 'synod restore --replace --after-loss'.";
+
+    private const string RevokeAgain = "Warning: API keys that were revoked since this directory's last state work again. Start the "
+        + "server, and revoke them before you let clients in. 'synod key import BACKUP --accept-revocations-lost' repeats the revocations "
+        + "that a newer backup has.";
+
     public static Command Build(CommonOptions options)
     {
         var data = Parsed.Required(
             "--data", "DIR",
-            "The data directory of a read replica, or a copy of a server's directory. Stop its process first.", Parsed.Path);
+            "The data directory of a read replica, or a copy of a server's or a node's directory. Stop its process first.", Parsed.Path);
         var key = Parsed.Option("--key", "FILE", "The original service's signing key, which signs the rotation to a new key.", Parsed.Path);
         var lost = new Option<bool>("--lost")
         {
@@ -65,13 +72,25 @@ internal static class PromoteCommand
         }
 
         var begun = setback.Decide(session);
-        var format = SqliteStoreDirectory.ReadFormat(path);
-        SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
-        FormatOptions.NoteRaise(session, format);
+        if (NodeDirectory.Describe(path) is null)
+        {
+            var format = SqliteStoreDirectory.ReadFormat(path);
+            SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
+            FormatOptions.NoteRaise(session, format);
+        }
+        else
+        {
+            NodeDirectory.Promote(begun is null ? path : throw CliException.Usage(NodeAfterLoss));
+        }
+
         session.Output.Result(
             new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine(
                 $"'{path}' is promoted, and now replaces the original service."));
         SetbackOptions.Announce(session, begun);
+        if (begun is not null)
+        {
+            session.Output.Note(RevokeAgain);
+        }
     }
 
     private static async Task PromoteFollowerAsync(CommandSession session, SetbackOptions setback, string path, string? original)

@@ -84,6 +84,9 @@ public sealed class PemCheckpointSigner : ICheckpointSigner, IDisposable
     /// <inheritdoc/>
     public byte[] SecretFor(string purpose) => Keys.Current.SecretFor(purpose);
 
+    /// <summary>The <see cref="ListedSigningKey.Id"/> of the key that signs.</summary>
+    public string Id => SigningKeyEditor.IdOf(_content.All[0]);
+
     /// <summary>SHA-256 of the public signing key, in hex. A store records its first key by this hash.</summary>
     public string PublicKeyHash() => _content.All[0].Hash;
 

@@ -43,7 +43,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
     private readonly NodeLinks _links;
     private readonly ClusterNode _node;
     private readonly MajorityFormat _format;
-    private readonly string[] _dangers;
+    private readonly List<string> _dangers;
     private readonly SignsOfLife _signs = new(TimeProvider.System);
     private readonly CancellationTokenSource _stop = new();
     private BareServer? _port;
@@ -57,7 +57,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System)
         {
-            CreationRefusal = location.MustExist ? StoreOptions.Missing(string.Join(',', location.Machines.Addresses)) : null,
+            CreationRefusal = founder => FindCreationRefusal(location, founder),
         };
         _format = new MajorityFormat(
             () => Acceptors.Plan.Newest, StoreFormats.First, "nodes", ReadFormatAsync,
@@ -87,7 +87,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
     public ICheckpointSigner Signer => _signer;
 
     /// <summary>Dangers that an operator must know of although the store works.</summary>
-    public IReadOnlyList<string> Warnings => [.. Acceptors.Warnings, .. _dangers];
+    public IReadOnlyList<string> Warnings => [.. Acceptors.Warnings, .. _dangers.Append(_directory.Warning).OfType<string>()];
 
     /// <inheritdoc cref="ClusterNode.Missing"/>
     public IReadOnlyList<string> Missing => _node.Missing;
@@ -108,6 +108,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         var store = await ListenAsync(location, null);
         try
         {
+            await store.JoinAsync(location, waiting, cancellationToken);
             await store._node.StartAsync(waiting, cancellationToken);
             if (store is { IsNew: true, Description: { Backup: null, FirstCount: null } })
             {
@@ -234,7 +235,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
             Backup = backup?.Hash,
             Origin = StoreOptions.Problem(null, location.Origin) is { } fault ? throw new MachineRefusedException(fault) : location.Origin,
         };
-        var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup);
+        var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup, KeyMemory.Outside(location.Data, location.Key));
         NodeStore? store = null;
         try
         {
@@ -263,6 +264,43 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
                 $"The signing key '{location.Key}' is missing. Start the first node of the list, {location.Machines.Addresses[0]}, "
                 + "which creates the key, and copy it from there. Or create it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
+
+    private string? FindCreationRefusal(NodeLocation location, NodeDescription founder)
+    {
+        var place = string.Join(',', location.Machines.Addresses);
+        if (location.MustExist)
+        {
+            return StoreOptions.Missing(place);
+        }
+
+        // Nodes on one host share the memory, so the others may have listed this very store already.
+        return founder.Backup is null && _directory.Memory is { } memory && !memory.Knows(founder.Store!)
+            ? memory.FindCreationRefusal(place, founder.Origin)
+            : null;
+    }
+
+    // Finds this node's store, and lists it beside the signing key, unless a later one has replaced it.
+    private async Task JoinAsync(NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
+    {
+        await _node.JoinAsync(waiting, cancellationToken);
+        if (_directory.Memory is not { } memory)
+        {
+            return;
+        }
+
+        if (memory.FindReplacement(Root, Id, Origin, StoreOptions.RestoreAfterLoss) is { } replaced)
+        {
+            throw new MachineRefusedException(replaced);
+        }
+
+        memory.Remember(Id, Origin, _signer);
+
+        // A first start cannot have --must-exist.
+        if (!IsNew && !location.MustExist && memory.Warning is { } warning)
+        {
+            _dangers.Add(warning);
+        }
+    }
 
     // If this node was a single server, its callers' keys become version 1 of the replicated value, before any caller is answered.
     private async Task TakeOverKeysAsync(CancellationToken cancellationToken)

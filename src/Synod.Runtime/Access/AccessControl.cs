@@ -98,9 +98,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <summary>The rate limiter for the callers' transactions.</summary>
     public TransactionRates Rates { get; init; } = new(time);
 
-    /// <summary>Called after each reload or change that results in at least one valid key.</summary>
-    public Action? OnKeys { get; set; }
-
     /// <inheritdoc cref="ReplicatedValue.ReadsOnly"/>
     internal bool ReadsOnly { get; init; }
 
@@ -380,11 +377,6 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
 
     private void Use(AccessKeys? keys)
     {
-        if (keys is { Keys.Count: > 0 })
-        {
-            OnKeys?.Invoke();
-        }
-
         if (keys != _keys)
         {
             _keys = keys;

@@ -54,9 +54,10 @@ public sealed partial class ClusterNode(
     public string? Lost => _acceptors?.LossProblem(_description.Place);
 
     /// <summary>
-    /// If set, this node refuses to take part in creating a new store, and gives this reason. It can still join an existing store.
+    /// Gets the description with which this node would found a store, and returns why it must not, or null. A node that refuses can still
+    /// join an existing store.
     /// </summary>
-    public string? CreationRefusal { get; init; }
+    public Func<NodeDescription, string?>? CreationRefusal { get; init; }
 
     private AcceptorPlan Plan => _acceptors?.Plan ?? _description.Acceptors;
 
@@ -78,7 +79,7 @@ public sealed partial class ClusterNode(
         }
 
         var complete = await FirstStart.RunAsync(_description, peers, waiting, time, cancellationToken);
-        if (complete.HasAcceptor && CreationRefusal is { } refusal)
+        if (complete.HasAcceptor && CreationRefusal?.Invoke(complete) is { } refusal)
         {
             throw new MachineRefusedException(refusal);
         }

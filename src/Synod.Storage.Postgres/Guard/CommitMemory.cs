@@ -10,34 +10,29 @@ internal sealed class CommitMemory : IAsyncDisposable
     // Far more than a store has databases. Those of earlier stores drop out.
     private const int MaxCommits = 64;
 
-    private const string NoDirectory = "This process has no --data (Data in .NET), so after its next start it may not notice that the "
-        + "database was restored and has lost commits. Give it a directory that outlasts it.";
-
     private readonly Lock _lock = new();
     private readonly PeriodicTimer _rounds = new(TimeSpan.FromSeconds(1));
     private readonly CrossCheck _crossCheck = new();
     private readonly Func<GuardedDatabase[]> _databases;
-    private readonly MemoryFile<RememberedCommit?[]>? _file;
+    private readonly MemoryFile<RememberedCommit?[]> _file;
     private readonly RememberedCommit[] _atStart;
     private readonly Task _running;
 
-    /// <param name="directory">The value of <c>--data</c>; null for none.</param>
-    public CommitMemory(string? directory, Func<GuardedDatabase[]> databases)
+    /// <param name="directory">The value of <c>--data</c>, or else the folder beside the signing key.</param>
+    public CommitMemory(string directory, Func<GuardedDatabase[]> databases)
     {
         _databases = databases;
-        _file = directory is null ? null : new(directory, FileName);
-        _atStart = [.. (_file?.AtStart ?? []).OfType<RememberedCommit>()];
-        Name = Environment.MachineName + (directory is null ? " without --data" : $" with --data {Path.GetFullPath(directory)}");
+        _file = new(directory, FileName);
+        _atStart = [.. (_file.AtStart ?? []).OfType<RememberedCommit>()];
+        Name = $"{Environment.MachineName} with {Path.GetFullPath(directory)}";
         _running = Task.Run(RunAsync);
     }
 
     /// <summary>Tells this process from others, for an operator.</summary>
     public string Name { get; }
 
-    public bool HasDirectory => _file is not null;
-
     /// <summary>Why the next start may not know this process's commits; null if it will.</summary>
-    public string? Warning => _file is null ? NoDirectory : _file.Warning;
+    public string? Warning => _file.Warning;
 
     /// <summary>The commits to look for at an address. A schema that is new there must have those of its former addresses.</summary>
     public RememberedCommit[] Recall(string address) =>
@@ -56,7 +51,7 @@ internal sealed class CommitMemory : IAsyncDisposable
             RememberedCommit[] all = [.. own.Concat(earlier).Take(MaxCommits)];
             if (!all.SequenceEqual(_atStart))
             {
-                _file?.Save(all);
+                _file.Save(all);
             }
         }
     }

@@ -59,8 +59,9 @@ internal static class Verdicts
         "marked" or "incomplete" => new(FailureKind.Lasting, $"{LossIn(verdict)} {Recover}"),
         Forgot => new(
             FailureKind.Lasting,
-            $"it was set back, and lacks a commit that {CommitMemory.FileName} in --data remembers. If another server has all commits, "
-            + $"use that one. {Recover} If you are sure that no vote was lost, stop this process, delete that file, "
+            $"it was set back, and lacks a commit that {CommitMemory.FileName} in --data remembers. Without --data, that file is in the "
+            + $"folder beside the signing key. If another server has all commits, use that one. {Recover} "
+            + "If you are sure that no vote was lost, stop this process, delete that file, "
             + "and run 'synod store confirm --nothing-lost --store URL'."),
         "standby" => new(FailureKind.Outage, "it is a read-only standby. Name the primary, or all hosts."),
         "version" => new(FailureKind.Lasting, "its schema has another version than 1. Use the version of Synod that wrote it."),

@@ -102,6 +102,20 @@ public sealed class MemberFiles(string data, IMemberNetwork network) : IMembersh
         Path.GetExtension(path) == ".key" && Member.IsName(Path.GetFileNameWithoutExtension(path).TrimEnd(DeviceNames.Suffix))
         && Path.GetFileName(path) != SigningKeyFile.Name;
 
+    /// <summary>
+    /// Gives each membership of a stopped server a new journal. With one that has lost ballots, the member could contradict them. With a
+    /// new one, it abstains until that is impossible.
+    /// </summary>
+    internal static void DeleteBallots(string data)
+    {
+        var folder = Path.Combine(data, FolderName);
+        foreach (var ledger in Directory.Exists(folder) ? Directory.GetDirectories(folder) : [])
+        {
+            File.Delete(Path.Combine(ledger, "ballots"));
+            DurableFile.SyncDirectory(ledger);
+        }
+    }
+
     private string FolderOf(LedgerName ledger) => DeviceNames.PathIn(Path.Combine(data, FolderName), ledger.Value);
 
     private T Use<T>(LedgerName ledger, Func<T> use)

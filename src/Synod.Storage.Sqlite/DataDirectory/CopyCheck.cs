@@ -5,54 +5,95 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// Notices that a data directory was copied: <c>synod.files</c> says when the acceptors' files were created, and those of a copy were
-/// created later. A rename, or use from another mount, node or container, leaves that time unchanged.
+/// created later. A rename, a reboot, or use from another mount, node or container leaves that time unchanged.
 /// </summary>
+/// <remarks>Each file has its own time in its table <c>meta</c> too, which counts if the copy has left out <c>synod.files</c>.</remarks>
 internal static class CopyCheck
 {
-    /// <summary>
-    /// A warning for a copy; null for the original. A store without <c>synod.files</c> gets one, and is an original from then on.
-    /// </summary>
-    public static string? Warning(StoreFiles files)
+    /// <summary>True for a copy. It writes nothing.</summary>
+    public static bool IsCopy(StoreFiles files) => AreCopies(files, files.OwnVotes);
+
+    /// <summary>True if these files of acceptors are copies. If only some are, those were put back beside the original's others.</summary>
+    public static bool AreCopies(StoreFiles files, string[] votes)
     {
-        var (now, noted) = Read(files);
-        if (AreOfCopy(now, noted))
-        {
-            return $"'{files.Root}' is a copy, with the name and the signing key of its original. If both serve, they sign two histories "
-                + "with one key. For a ledger beside the original use 'synod backup' and 'synod restore', which make a new store. If the "
-                + $"original is gone, stop this one and run 'synod promote {files.Option} --after-loss', or --nothing-lost if the "
-                + "original had stopped before it was copied.";
-        }
-
-        if (!now.SequenceEqual(noted))
-        {
-            DurableFile.WriteAllText(files.Creation, string.Concat(now.Select(line => line + "\n")));
-        }
-
-        return null;
+        var lines = File.Exists(files.Creation) ? SharedFile.ReadAllLines(files.Creation) : [];
+        var known = (
+            from path in votes
+            let now = LineOf(path)
+            where now is not null
+            let noted = Array.Find(lines, line => line.StartsWith(Path.GetFileName(path) + ' ', StringComparison.Ordinal)) ?? ReadRow(path)
+            where noted is not null
+            select now == noted).ToArray();
+        return known.Length > 0 && !known.Contains(true);
     }
 
-    /// <summary>True for a copy. It writes nothing.</summary>
-    public static bool IsCopy(StoreFiles files) => Read(files) is var (now, noted) && AreOfCopy(now, noted);
+    /// <summary>Notes the times of acceptors' files that are no copies. The caller has checked that they belong to the store.</summary>
+    public static void Record(StoreFiles files, string[] votes)
+    {
+        if (AreCopies(files, votes))
+        {
+            return;
+        }
+
+        Accept(files, votes);
+        Array.ForEach(votes, RenewRow);
+    }
+
+    /// <summary>Makes these files of acceptors the originals.</summary>
+    public static void Accept(StoreFiles files, string[] votes)
+    {
+        var text = string.Concat(votes.Select(LineOf).OfType<string>().Select(line => line + "\n"));
+        if (text != (File.Exists(files.Creation) ? SharedFile.ReadAllText(files.Creation) : ""))
+        {
+            DurableFile.WriteAllText(files.Creation, text);
+        }
+    }
+
+    /// <summary>The refusal of a server's directory that is a copy.</summary>
+    public static string Explain(StoreFiles files) =>
+        $"'{files.Root}' is a copy, so it may lack blocks that its original has signed. If the original is gone, run "
+        + $"'synod promote {files.Option} --after-loss', or the same with --nothing-lost if the original had stopped before it was copied. "
+        + "For a ledger beside the original, use 'synod backup' and 'synod restore', which make a new store.";
 
     /// <summary>Refuses a copy whose acceptors in use are not all in its own directory.</summary>
     /// <exception cref="StoreDirectoryException">It is such a copy.</exception>
     public static void RequireOwnVotes(StoreFiles files, AcceptorPlan plan) =>
         StoreDirectoryException.ThrowIf(plan.All.Any(place => place.At.Length > 0) && IsCopy(files)
-            ? $"{Warning(files)} It is not opened, since it would vote with the acceptors that the original has in other directories."
+            ? $"{Explain(files)} It is not opened, since it would vote with the acceptors that the original has in other directories."
             : null);
 
-    // One acceptor's file may have been restored: the others are still the original's.
-    private static bool AreOfCopy(string[] now, string[] noted) => now.Length > 0 && noted.Length > 0 && !now.Intersect(noted).Any();
+    // Null if the file system does not record creation times. On Linux, .NET would return the time of the last change.
+    private static string? LineOf(string path) =>
+        (OperatingSystem.IsLinux() ? FileNode.Of(path)?.CreatedAt : File.GetCreationTimeUtc(path)) is { } time
+            ? string.Create(CultureInfo.InvariantCulture, $"{Path.GetFileName(path)} {time:O}")
+            : null;
 
-    private static (string[] Now, string[] Noted) Read(StoreFiles files)
+    private static string? ReadRow(string path) =>
+        Use(path, SqliteSlotStore.Options with { ReadsOnly = true }, file => file.Read(FileIdentity.CreationOf));
+
+    private static void RenewRow(string path)
     {
-        var now = Directory.EnumerateFiles(files.Root, "acceptor-*.db").Order(StringComparer.Ordinal)
-            .Select(path => (Name: Path.GetFileName(path), Time: CreationTime(path))).Where(file => file.Time is not null)
-            .Select(file => string.Create(CultureInfo.InvariantCulture, $"{file.Name} {file.Time:O}")).ToArray();
-        return (now, File.Exists(files.Creation) ? SharedFile.ReadAllLines(files.Creation) : []);
+        if (LineOf(path) is { } line && line != ReadRow(path))
+        {
+            Use(path, SqliteSlotStore.Options, file => file.Write(session => FileIdentity.SetCreation(session, line)));
+        }
     }
 
-    // On Linux, .NET returns the time of the last change instead. Null if the file system does not record creation times.
-    private static DateTime? CreationTime(string path) =>
-        OperatingSystem.IsLinux() ? FileNode.Of(path)?.CreatedAt : File.GetCreationTimeUtc(path);
+    private static T? Use<T>(string path, SqliteFileOptions options, Func<SqliteFile, T> use)
+    {
+        var file = new SqliteFile(path, options);
+        try
+        {
+            return use(file);
+        }
+        catch (StoreException)
+        {
+            // Opening the acceptor reports a damaged file, and a full disk must not stop a start.
+            return default;
+        }
+        finally
+        {
+            file.Close();
+        }
+    }
 }

@@ -222,11 +222,8 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
                     throw Overtaken();
                 }
 
-                // Updates synod.files before and after, so that it always lists an existing file. Otherwise the store would look like a
-                // copy.
-                CopyCheck.Warning(_files);
                 requested.Incoming.ToList().ForEach(Create);
-                CopyCheck.Warning(_files);
+                CopyCheck.Record(_files, _files.OwnVotes);
             }
             catch (Exception error) when (error is StoreException or IOException or UnauthorizedAccessException)
             {
@@ -290,6 +287,11 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
         {
             DurableFile.CreateDirectory(directory, secret: true);
             FileOwner.Share(directory, _files.Root);
+        }
+
+        if (NetworkShare.FindRefusal(directory) is { } share)
+        {
+            throw new AcceptorChangeException(share);
         }
 
         var others = place.At.Length == 0 ? [] : new[] { StoreFiles.In(directory).Manifest, Path.Combine(directory, ManifestCopy) };

@@ -13,9 +13,20 @@ public static class DirectoryStore
     public static Store Open(
         string? path, int? acceptors, string? origin, string? key = null, bool mustExist = false, int? maxFormat = null)
     {
+        var files = StoreFiles.In(path ?? DefaultPath);
+        var memory = KeyMemory.Outside(files.Root, key);
         var isNew = CheckIsNew(path, mustExist);
+        StoreDirectoryException.ThrowIf(memory is null ? null : FindRefusal(files, memory, isNew, origin));
         var directory = SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, key, maxFormat);
-        return new Opened(directory) { IsNew = isNew };
+        memory?.Remember(directory.StoreId, directory.Origin, directory.Signer);
+        return new Opened(directory)
+        {
+            IsNew = isNew,
+            Counter = memory is null ? null : new SetbackCounter(files, memory, directory.StoreId, TimeProvider.System),
+
+            // A first start cannot have --must-exist.
+            MemoryWarning = isNew || mustExist ? null : memory?.Warning,
+        };
     }
 
     /// <summary>Opens it for one of this machine's silos, which serve it together, each with an index of its own.</summary>
@@ -50,8 +61,32 @@ public static class DirectoryStore
         return isNew && mustExist ? throw new StoreDirectoryException(StoreOptions.Missing(path ?? DefaultPath)) : isNew;
     }
 
+    private static string? FindRefusal(StoreFiles files, KeyMemory memory, bool isNew, string? origin)
+    {
+        if (isNew)
+        {
+            return memory.FindCreationRefusal(files.Root, origin);
+        }
+
+        var manifest = StoreManifest.Require(files);
+        var promote = $"run 'synod promote {files.Option} --after-loss'";
+        if (memory.FindReplacement(files.Root, manifest.StoreId, manifest.PresentOrigin(), promote) is { } replaced)
+        {
+            return replaced;
+        }
+
+        return SetbackCounter.IsSetBack(files, memory, manifest.StoreId)
+            ? $"'{files.Root}' was set back, or is an older copy: '{memory.Folder}' remembers a later state of this store. "
+                + $"If the newest directory still exists, use that one. Otherwise {promote}."
+            : null;
+    }
+
     private sealed class Opened(SqliteStoreDirectory directory, SiloLock? siloLock = null, SqliteShardIndex? ownIndex = null) : Store
     {
+        public SetbackCounter? Counter { get; init; }
+
+        public string? MemoryWarning { get; init; }
+
         public override string Id => siloLock is null ? directory.StoreId : $"{directory.StoreId}/{siloLock.Group}";
 
         public override string Place => directory.Root;
@@ -70,7 +105,8 @@ public static class DirectoryStore
 
         public override MendingPorts Mending => directory.Mending(ownIndex);
 
-        public override IReadOnlyList<string> Warnings => directory.Warnings;
+        public override IReadOnlyList<string> Warnings =>
+            [.. directory.Warnings, .. new[] { MemoryWarning, Counter?.Warning }.OfType<string>()];
 
         public override IBackupNote BackupNote { get; } = new BackupNoteFile(directory.Root);
 
@@ -87,6 +123,11 @@ public static class DirectoryStore
             }
 
             await directory.DisposeAsync();
+            if (Counter is not null)
+            {
+                await Counter.DisposeAsync();
+            }
+
             siloLock?.Dispose();
         }
     }

@@ -150,7 +150,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         var files = StoreFiles.In(Store.Root);
         using var held = DirectoryLock.Take(files.Lock);
         (StoreManifest.Read(files.Manifest)! with { Origin = origin }).In(timeline).Write(files.Manifest);
-        File.Delete(files.Creation);
+        CopyCheck.Accept(files, files.OwnVotes);
         Directory.Delete(Folder, recursive: true);
         DurableFile.SyncDirectory(Store.Root);
     }

@@ -23,7 +23,7 @@ public static class IndexDirectory
     public static bool IsAt(string path) =>
         StoreFiles.In(path) is var files && !File.Exists(files.Manifest)
         && (File.Exists(files.Index) || Directory.Exists(files.Cache) || File.Exists(Path.Combine(files.Root, MemoryName)))
-        && !Directory.EnumerateFiles(files.Root, "acceptor-*.db").Any();
+        && files.OwnVotes.Length == 0;
 
     /// <summary>Waits until no other process owns a directory, and owns it until the result is disposed of or the process ends.</summary>
     /// <param name="path">The directory, which is made if it is missing.</param>
@@ -93,10 +93,24 @@ public static class IndexDirectory
         }
     }
 
-    /// <summary>A warning if a directory that is now a cache still has a local index; otherwise null.</summary>
-    public static string? FindLeftIndex(string path) => StoreFiles.In(path) is var files && File.Exists(files.Index)
-        ? $"'{files.Root}' still has a local index, which erasures and purges no longer reach. Delete index.db* and index/ there."
-        : null;
+    /// <summary>Deletes the local index of a directory that is now a cache, since erasures and purges no longer reach it.</summary>
+    /// <returns>A warning if the index is still there; otherwise null.</returns>
+    public static string? DeleteLeftIndex(string path)
+    {
+        var files = StoreFiles.In(path);
+        try
+        {
+            using var held = DirectoryLock.Take(files.Lock);
+            return File.Exists(files.Index) && !SqliteShardIndex.TryDelete(files.Index) ? Explain("Another process has it open.") : null;
+        }
+        catch (Exception error) when (error is StoreDirectoryException || NoteFile.IsOfTheDisk(error))
+        {
+            return Explain(error.Message);
+        }
+
+        string Explain(string cause) =>
+            $"'{files.Root}' still has a local index, which erasures and purges no longer reach. {cause} The next start deletes it.";
+    }
 
     private static BlobShardIndex OpenCache(string path, IIndexBlobs blobs, BlobIndexOptions options, string? draft)
     {

@@ -21,6 +21,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     private readonly FileStream _held;
     private readonly RestoredVotes? _restored;
     private SqliteSlotStore? _votes;
+    private volatile SetbackCounter? _counter;
 
     private NodeDirectory(StoreFiles files, FileStream held, NodeDescription description, RestoredVotes? restored)
     {
@@ -35,6 +36,12 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
 
     /// <summary>The description that was on the disk when the opening ended.</summary>
     public NodeDescription Opened { get; }
+
+    /// <summary>The memory of a signing key outside the directory, by which it notices that it was set back; null for none.</summary>
+    public KeyMemory? Memory { get; private init; }
+
+    /// <inheritdoc cref="SetbackCounter.Warning"/>
+    public string? Warning => _counter?.Warning;
 
     /// <inheritdoc cref="IStoreFormat.CreatorFormat"/>
     public int CreatorFormat => CreatorFile.Read(_files);
@@ -61,8 +68,9 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <param name="path">The directory.</param>
     /// <param name="wanted">The description of a new directory. An existing one takes its addresses and its key's path.</param>
     /// <param name="restored">The backup that a new acceptor is filled with; null for none.</param>
+    /// <param name="memory">The <see cref="Memory"/>.</param>
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
-    public static NodeDirectory OpenOrCreate(string path, NodeDescription wanted, RestoredVotes? restored)
+    public static NodeDirectory OpenOrCreate(string path, NodeDescription wanted, RestoredVotes? restored, KeyMemory? memory = null)
     {
         var files = StoreFiles.In(path);
         try
@@ -84,12 +92,24 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
                 DurableFile.WriteAllText(files.Manifest, TextOf(description));
             }
 
-            return new NodeDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored);
+            return new NodeDirectory(files, DirectoryLock.Take(files.MachineLock), description, restored) { Memory = memory };
         }
         catch (Exception error) when (NoteFile.IsOfTheDisk(error))
         {
             throw new StoreDirectoryException($"The directory '{files.Root}' cannot be read and written: {error.Message}", error);
         }
+    }
+
+    /// <summary>Lets the copy of a stopped node's directory vote, on the operator's word that it has all of that node's votes.</summary>
+    /// <exception cref="StoreDirectoryException">A process serves it.</exception>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public static void Promote(string path)
+    {
+        var files = StoreFiles.In(path);
+        using var held = DirectoryLock.Take(files.Lock);
+        StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
+        CopyCheck.Accept(files, files.OwnVotes);
+        SetbackCounter.Overtake(files, TimeProvider.System);
     }
 
     /// <summary>Opens the acceptor of a directory only to read it, while its node may run.</summary>
@@ -142,9 +162,13 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
         }
 
         _votes = null;
+        await StopCounterAsync();
         _votes = File.Exists(path)
             ? SqliteSlotStore.Open(path, IdentityOf(description))
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
+        var name = $"{description.Store}-{description.Place}";
+        RequireNewest(path, name);
+        _counter = Memory is null ? null : new SetbackCounter(_files, Memory, name, TimeProvider.System);
         _votes.IndexShortRecords();
         _votes.DeleteSweepNotes();
         return _votes;
@@ -193,7 +217,40 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
             await votes.DisposeAsync();
         }
 
+        await StopCounterAsync();
         await _held.DisposeAsync();
+    }
+
+    private async Task StopCounterAsync()
+    {
+        if (_counter is { } counter)
+        {
+            _counter = null;
+            await counter.DisposeAsync();
+        }
+    }
+
+    // The other nodes cannot tell that an acceptor has forgotten votes if they were set back with it.
+    private void RequireNewest(string path, string name)
+    {
+        var cause = Memory is not null && SetbackCounter.IsSetBack(_files, Memory, name)
+            ? $"Its directory was set back, or is an older copy: '{Memory.Folder}' remembers a later state."
+            : CopyCheck.AreCopies(_files, [path]) ? "Its file is a copy, and may lack votes." : null;
+        if (cause is not null)
+        {
+            throw new CorruptRecordException(
+                $"{cause} If it has all votes of its node, stop the node, and run 'synod promote {_files.Option} --nothing-lost'. "
+                + "If no majority is left, stop all nodes, run 'synod backup', and then 'synod restore --replace --after-loss'.");
+        }
+
+        try
+        {
+            CopyCheck.Record(_files, [path]);
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            // A full disk must not cost the acceptor. The next start tries again.
+        }
     }
 
     private static AcceptorIdentity IdentityOf(NodeDescription machine) =>

@@ -75,7 +75,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     public PemCheckpointSigner Signer { get; }
 
     /// <summary>
-    /// Dangers that an operator must know of although the store works: lost acceptors, a copy, a network share, a key that others can read.
+    /// Dangers that an operator must know of although the store works: lost acceptors, a network share, a key that others can read.
     /// </summary>
     public IReadOnlyList<string> Warnings => [.. Sets.Warnings, .. _warnings];
 
@@ -101,43 +101,12 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         string path, int? acceptors, string? origin, TimeProvider clock, string? key = null, int? maxFormat = null) =>
         FollowerDirectory.IsAt(path)
             ? throw new StoreDirectoryException($"'{path}' is a read replica's directory. Serve it with --follow, or see synod promote.")
-            : OpenAnyOrCreate(path, acceptors, origin, clock, key, maxFormat);
+            : Open(path, acceptors, origin, clock, key, maxFormat, refusesCopy: true);
 
-    /// <summary>The same for a directory that may be a read replica's, whose chains the caller must not extend.</summary>
+    /// <summary>The same for a directory that may be a read replica's or a copy, whose chains the caller must not extend.</summary>
     public static SqliteStoreDirectory OpenAnyOrCreate(
-        string path, int? acceptors, string? origin, TimeProvider clock, string? key = null, int? maxFormat = null)
-    {
-        ArgumentException.ThrowIfNullOrEmpty(path);
-        StoreDirectoryException.ThrowIf(StoreOptions.Problem(acceptors, origin));
-        var files = StoreFiles.In(path) with { NamedKey = key is null ? null : Path.GetFullPath(key) };
-        try
-        {
-            StoreCreation.PrepareDirectory(files);
-            using var held = DirectoryLock.Take(files.Lock);
-            var manifest = StoreManifest.Read(files.Manifest)
-                ?? StoreCreation.Begin(files, acceptors, origin, StoreFormats.OfNewStore(maxFormat), clock);
-            try
-            {
-                var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
-                StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
-                return new StoreOpening(files, manifest.Complete ? manifest : StoreCreation.Finish(files, manifest)).Open();
-            }
-            catch (Exception error) when (error is StoreException or StoreDirectoryException)
-            {
-                OverwrittenManifest.ThrowIfCause(files, manifest);
-                throw;
-            }
-        }
-        catch (Exception error) when (error is StoreException or KeyFileException)
-        {
-            throw new StoreDirectoryException(error.Message, error);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new StoreDirectoryException(
-                $"The directory '{files.Root}' cannot be used for a store, which must read and write it: {error.Message}", error);
-        }
-    }
+        string path, int? acceptors, string? origin, TimeProvider clock, string? key = null, int? maxFormat = null) =>
+        Open(path, acceptors, origin, clock, key, maxFormat, refusesCopy: false);
 
     /// <summary>Creates a store from a backup. Until that has succeeded, every opening of the directory is refused.</summary>
     /// <param name="path">The directory, which is missing or empty.</param>
@@ -172,7 +141,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
 
     /// <summary>Lets a stopped server's directory go on in place of the original that it was copied from.</summary>
     /// <param name="path">The directory.</param>
-    /// <param name="timeline">The timeline of its next start; <see cref="Timeline.First"/> to stay in the present one.</param>
+    /// <param name="timeline">The timeline that begins after a loss; <see cref="Timeline.First"/> if nothing was lost.</param>
     /// <exception cref="StoreDirectoryException">It is not a single server's directory, or a process serves it.</exception>
     /// <exception cref="IOException">It cannot be written.</exception>
     public static void Promote(string path, Timeline timeline)
@@ -181,8 +150,14 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         using var held = DirectoryLock.Take(files.Lock);
         var manifest = StoreManifest.Require(files);
         StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
+        if (!timeline.IsFirst)
+        {
+            MemberFiles.DeleteBallots(files.Root);
+        }
+
         manifest.ForWriting().In(timeline).Write(files.Manifest);
-        File.Delete(files.Creation);
+        CopyCheck.Accept(files, files.OwnVotes);
+        SetbackCounter.Overtake(files, TimeProvider.System);
     }
 
     /// <summary>Waits for running operations, then closes all files.</summary>
@@ -191,6 +166,42 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         await Sets.DisposeAsync();
         await Index.DisposeAsync();
         Signer.Dispose();
+    }
+
+    private static SqliteStoreDirectory Open(
+        string path, int? acceptors, string? origin, TimeProvider clock, string? key, int? maxFormat, bool refusesCopy)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        StoreDirectoryException.ThrowIf(StoreOptions.Problem(acceptors, origin));
+        var files = StoreFiles.In(path) with { NamedKey = key is null ? null : Path.GetFullPath(key) };
+        try
+        {
+            StoreCreation.PrepareDirectory(files);
+            using var held = DirectoryLock.Take(files.Lock);
+            var manifest = StoreManifest.Read(files.Manifest)
+                ?? StoreCreation.Begin(files, acceptors, origin, StoreFormats.OfNewStore(maxFormat), clock);
+            try
+            {
+                var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
+                StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
+                var complete = manifest.Complete ? manifest : StoreCreation.Finish(files, manifest);
+                return new StoreOpening(files, complete) { RefusesCopy = refusesCopy }.Open();
+            }
+            catch (Exception error) when (error is StoreException or StoreDirectoryException)
+            {
+                OverwrittenManifest.ThrowIfCause(files, manifest);
+                throw;
+            }
+        }
+        catch (Exception error) when (error is StoreException or KeyFileException)
+        {
+            throw new StoreDirectoryException(error.Message, error);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StoreDirectoryException(
+                $"The directory '{files.Root}' cannot be used for a store, which must read and write it: {error.Message}", error);
+        }
     }
 
     private static async Task FillAsync(

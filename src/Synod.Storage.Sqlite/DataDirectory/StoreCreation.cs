@@ -12,13 +12,13 @@ internal static class StoreCreation
     private const int StoreIdBytes = 16;
 
     /// <summary>Makes the directory if it is missing, and hides it from other users. It refuses one that has another use.</summary>
-    /// <exception cref="StoreDirectoryException">It is a file, has other files, or is write-protected.</exception>
+    /// <exception cref="StoreDirectoryException">It is a file, has other files, is write-protected, or is on a share.</exception>
     /// <exception cref="IOException">It cannot be made or read.</exception>
     public static void PrepareDirectory(StoreFiles files)
     {
         StoreDirectoryException.ThrowIf(File.Exists(files.Root) ? $"'{files.Root}' is a file; a store needs a directory." : null);
         DurableFile.CreateDirectory(files.Root, secret: true);
-        StoreDirectoryException.ThrowIf(WriteProtection.Describe(files.Root));
+        StoreDirectoryException.ThrowIf(WriteProtection.Describe(files.Root) ?? NetworkShare.FindRefusal(files.Root));
 
         // Another process may have begun the store meanwhile. It writes the manifest before any file that seems foreign.
         if (!File.Exists(files.Manifest) && files.FindForeign() is { } foreign && !File.Exists(files.Manifest))

@@ -21,6 +21,12 @@ internal sealed record StoreFiles(string Root)
     /// <summary>When the acceptors' files were created (<see cref="CopyCheck"/>).</summary>
     public string Creation => Path.Combine(Root, "synod.files");
 
+    /// <summary>The directory's side of the <see cref="SetbackCounter"/>.</summary>
+    public string Count => Path.Combine(Root, "synod.count");
+
+    /// <summary>The files of the acceptors that are in this directory.</summary>
+    public string[] OwnVotes => [.. Directory.EnumerateFiles(Root, "acceptor-*.db").Order(StringComparer.Ordinal)];
+
     public string Creator => Path.Combine(Root, "synod.creator");
 
     public string Index => Path.Combine(Root, "index.db");

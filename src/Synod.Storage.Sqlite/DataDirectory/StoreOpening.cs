@@ -11,6 +11,9 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
     // Whether any acceptor ever promised or voted. A majority of them is asked, so that no chosen block is missed.
     private bool _hasHistory;
 
+    /// <summary>True if the caller signs blocks, which a copy of a directory must not do before its promotion.</summary>
+    public bool RefusesCopy { get; init; }
+
     /// <summary>Opens all files, and raises a format that this program only reads. The caller holds the directory's lock.</summary>
     /// <exception cref="StoreDirectoryException">A required file is missing, or a file belongs to another store.</exception>
     /// <exception cref="StoreException">A file cannot be opened.</exception>
@@ -20,10 +23,11 @@ internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
         PemCheckpointSigner? signer = null;
         try
         {
-            var copy = CopyCheck.Warning(files);
             CopyCheck.RequireOwnVotes(files, acceptors.Plan);
             OpenAcceptors(acceptors);
-            _warnings.AddRange(new[] { copy, NetworkShare.Warning(files.Root) }.OfType<string>());
+            StoreDirectoryException.ThrowIf(RefusesCopy && CopyCheck.IsCopy(files) ? CopyCheck.Explain(files) : null);
+            CopyCheck.Record(files, files.OwnVotes);
+            _warnings.AddRange(new[] { NetworkShare.Warning(files.Root) }.OfType<string>());
             signer = OpenSigner();
             if (manifest.Format < StoreFormats.OldestWritten)
             {

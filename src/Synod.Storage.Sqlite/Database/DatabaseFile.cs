@@ -124,6 +124,34 @@ internal static class DatabaseFile
         });
     }
 
+    /// <summary>True if a process has a file open. SQLite deletes a file's log when its last connection closes.</summary>
+    public static bool IsOpen(string path)
+    {
+        try
+        {
+            using var session = SqliteSession.CreateFile(path);
+            session.Execute("PRAGMA schema_version;");
+        }
+        catch (SqliteException error)
+        {
+            return error.SqliteErrorCode == SQLitePCL.raw.SQLITE_BUSY;
+        }
+
+        return File.Exists(path + "-wal");
+    }
+
+    /// <summary>Deletes a file's write-ahead log, and the file unless <paramref name="keepFile"/>.</summary>
+    public static void DeleteWithLog(string path, bool keepFile = false)
+    {
+        if (!keepFile)
+        {
+            File.Delete(path);
+        }
+
+        File.Delete(path + "-wal");
+        File.Delete(path + "-shm");
+    }
+
     private static void Check(string path, FileIdentity identity, SqliteFileOptions options, SqliteSession session)
     {
         if (session.IsReadOnly && !options.ReadsOnly)
@@ -141,17 +169,6 @@ internal static class DatabaseFile
             case { } mismatch:
                 throw new WrongFileException(path, mismatch);
         }
-    }
-
-    private static void DeleteWithLog(string path, bool keepFile = false)
-    {
-        if (!keepFile)
-        {
-            File.Delete(path);
-        }
-
-        File.Delete(path + "-wal");
-        File.Delete(path + "-shm");
     }
 }
 

@@ -28,6 +28,7 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
     private const int SplitIndexFormat = 7;
 
     private const string FormatName = "format";
+    private const string CreationName = "created";
     private const string Select = "SELECT value FROM meta WHERE name = ?1";
 
     /// <summary>The identity of a store's index.</summary>
@@ -84,6 +85,13 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
     /// <summary>Marks an index as one that programs before store format 10 must not read.</summary>
     public static void SetSplitIndexFormat(SqliteSession session) =>
         session.Run("UPDATE meta SET value = ?2 WHERE name = ?1 AND value <> ?2", FormatName, Text(SplitIndexFormat));
+
+    /// <summary>An acceptor's own line of <c>synod.files</c>; null if it has none.</summary>
+    public static string? CreationOf(SqliteSession session) => Value(session, CreationName);
+
+    /// <summary>Sets <see cref="CreationOf"/>, and returns the number of changed rows.</summary>
+    public static int SetCreation(SqliteSession session, string line) =>
+        session.Run("INSERT OR REPLACE INTO meta (name, value) VALUES (?1, ?2)", CreationName, line);
 
     private static string? Value(SqliteSession session, string name)
     {

@@ -90,6 +90,20 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     internal static SqliteShardIndex OpenToRead(string path, string storeId) => Over(
         DatabaseFile.Open(path, FileIdentity.Index(storeId), Options with { ReadsOnly = true }), new SegmentOptions(), readsOnly: true);
 
+    /// <summary>Deletes an index with all its files; false if a process has it open.</summary>
+    internal static bool TryDelete(string path)
+    {
+        if (DatabaseFile.IsOpen(path))
+        {
+            return false;
+        }
+
+        // The database goes last, so that the next attempt finds an interrupted one.
+        SegmentDirectory.Clear(DirectoryOf(path));
+        DatabaseFile.DeleteWithLog(path);
+        return true;
+    }
+
     internal static SqliteShardIndex Open(string path, string storeId, SqliteFileOptions options, SegmentOptions segments)
     {
         var identity = FileIdentity.Index(storeId);

@@ -45,10 +45,14 @@ public interface ITableBackend
     /// Makes the backend save its latest commits in a local directory, so that after a restart it can detect a database that was rolled
     /// back. A server or silo calls this before it connects. It does nothing for a backend whose services cannot be rolled back.
     /// </summary>
-    /// <param name="directory">The value of <c>--data</c>; null for none.</param>
-    void RememberCommits(string? directory)
+    /// <param name="directory">A directory that outlasts the process.</param>
+    void RememberCommits(string directory)
     {
     }
+
+    /// <summary>True if a value of <c>--store</c> names an emulator for development, which may lose its data at any time.</summary>
+    /// <exception cref="TableStoreException">The connection is invalid.</exception>
+    bool IsEmulator(string connection) => false;
 
     /// <summary>Returns a client for the table service that a value of <c>--store</c> names.</summary>
     /// <exception cref="TableStoreException">

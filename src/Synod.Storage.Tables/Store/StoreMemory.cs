@@ -3,67 +3,55 @@ using Synod.Storage.Sqlite;
 namespace Synod.Storage.Tables;
 
 /// <summary>The rules that say whether a process may create a new store when it finds the tables empty.</summary>
-/// <param name="Data">The directory in which the process records the store that it serves, or null to record nothing.</param>
+/// <param name="Data">The process's own lasting directory; null if it has none.</param>
 /// <param name="MustExist">True if the process must never create a store.</param>
-/// <param name="RefusesSuccessor">
-/// True if the process must not create a store when the one that it served before had API keys or an origin (its name in checkpoints)
-/// chosen by the operator.
-/// </param>
-public sealed record CreationRules(string? Data, bool MustExist, bool RefusesSuccessor);
+public sealed record CreationRules(string? Data, bool MustExist);
 
 /// <summary>
-/// Records, in the local file <c>store.json</c>, which store this process last served. Without that record, tables that were emptied by
-/// accident would look like the place for a new store.
+/// Remembers the store that this process serves: beside the signing key, and in <c>store.json</c> in its own directory. Either may be
+/// read-only or lost. Without them, tables that were emptied by accident would look like the place for a new store.
 /// </summary>
-internal sealed class StoreMemory(CreationRules rules)
+/// <param name="key">The file of the signing key.</param>
+/// <param name="isEmulator">True for a store on an emulator, which may start empty. Nothing is remembered of it.</param>
+internal sealed class StoreMemory(CreationRules rules, string key, bool isEmulator)
 {
-    private readonly MemoryFile<Served>? _file = rules.Data is null ? null : new(rules.Data, IndexDirectory.MemoryName);
-    private Served? _served;
+    private readonly KeyMemory? _key = isEmulator ? null : new KeyMemory(key);
+    private readonly MemoryFile<Served>? _file = isEmulator || rules.Data is null ? null : new(rules.Data, IndexDirectory.MemoryName);
 
-    /// <inheritdoc cref="MemoryFile{T}.Warning"/>
-    public string? Warning => _file?.Warning;
+    /// <summary>The directory for other files that must outlast the process; null on an emulator.</summary>
+    public string? Directory => rules.Data ?? _key?.Folder;
 
-    /// <summary>
-    /// The warning to show if this process has created a new store although <c>store.json</c> named an earlier one. It is null if the file
-    /// named none.
-    /// </summary>
-    public string? SuccessorWarning => _file?.AtStart is { } lost
-        ? $"This process has created a new store, although '{_file.FullName}' remembers the store {lost.Id}. "
-            + "If that one was lost, stop the service, and recover it."
-        : null;
+    /// <summary>Why the next start may not notice a lost store; null if it will.</summary>
+    public string? Warning => _file is null && !rules.MustExist ? _key?.Warning : _file?.Warning;
 
     /// <summary>Returns the reason why this process must not create a store at <paramref name="place"/>, or null if it can.</summary>
-    public string? FindRefusal(string place)
+    public string? FindRefusal(string place, string? origin)
     {
         if (rules.MustExist)
         {
             return StoreOptions.Missing(place);
         }
 
-        var danger = _file switch
+        return _key?.FindCreationRefusal(place, origin) ?? _file switch
         {
-            { AtStart: { HasKeys: true } lost } => $"the store {lost.Id}, which had API keys. A new one would lack them",
-            { AtStart: { HasFixedOrigin: true } lost } => $"the store {lost.Id}. A new one could sign a second history under its origin",
-            { WasDamaged: true } => "one, but cannot be read",
+            { AtStart: { } lost } => StoreOptions.Lost(place, _file.FullName, $"remembers the store {lost.Id}"),
+            { WasDamaged: true } => StoreOptions.Lost(place, _file.FullName, "remembers one"),
             _ => null,
         };
-        return danger is not null && rules.RefusesSuccessor
-            ? $"There is no store in '{place}', and '{_file!.FullName}' remembers {danger}. "
-                + "Correct --store, bring the store back, or run 'synod restore'. To begin a new store instead, delete that file."
-            : null;
     }
 
-    /// <summary>Records in <c>store.json</c> that this process serves the given store.</summary>
-    public void Remember(SharedTables store, bool isOriginGiven)
+    /// <summary>Refuses a store whose origin a later one has taken over.</summary>
+    /// <exception cref="TableStoreException">It was replaced.</exception>
+    public void RequireNewest(SharedTables store) =>
+        TableStoreException.ThrowIf(_key?.FindReplacement(store.Place, store.StoreId, store.Origin, StoreOptions.RestoreAfterLoss));
+
+    /// <summary>Records that this process serves the given store.</summary>
+    public void Remember(SharedTables store, PemCheckpointSigner signer)
     {
-        _served = new Served(
-            store.StoreId, HasKeys: _file?.AtStart is { HasKeys: true } before && before.Id == store.StoreId,
-            HasFixedOrigin: isOriginGiven || !store.Origin.StartsWith(StoreOptions.DefaultOriginPrefix, StringComparison.Ordinal));
-        _file?.Save(_served);
+        _key?.Remember(store.StoreId, store.Origin, signer);
+        _file?.Save(new Served(store.StoreId));
     }
 
-    /// <inheritdoc cref="Store.RememberKeys"/>
-    public void RememberKeys() => _file?.Save(_served! with { HasKeys = true });
-
-    private sealed record Served(string Id, bool HasKeys, bool HasFixedOrigin);
+    // Version 1.10 needs both flags, and with them refuses a successor too.
+    private sealed record Served(string Id, bool HasKeys = true, bool HasFixedOrigin = true);
 }

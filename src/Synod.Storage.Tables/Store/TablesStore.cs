@@ -100,8 +100,12 @@ public sealed class TablesStore : Store
         Func<string, string> indexOf, bool ownsIndex, IndexSettings settings, int? maxFormat, CreationRules creation,
         CancellationToken cancellationToken)
     {
-        var memory = new StoreMemory(creation);
-        backend.RememberCommits(creation.Data);
+        var memory = new StoreMemory(creation, key, connections.All(backend.IsEmulator));
+        if (memory.Directory is { } directory)
+        {
+            backend.RememberCommits(directory);
+        }
+
         var blobs = settings.Blobs ?? (ownsIndex ? null : backend.DefaultIndex(connections));
         var inBlobs = blobs is null ? null : new BlobIndexOpening(backend, blobs, settings.CacheMib);
         var signer = default(PemCheckpointSigner);
@@ -113,23 +117,21 @@ public sealed class TablesStore : Store
                     backend, connections, acceptors, origin, serviceId,
                     isNew =>
                     {
-                        TableStoreException.ThrowIf(isNew ? memory.FindRefusal(backend.Connect(connections[0]).Address) : null);
+                        TableStoreException.ThrowIf(isNew ? memory.FindRefusal(backend.Connect(connections[0]).Address, origin) : null);
                         isCreated |= isNew;
                         return signer ??= SigningKeyFile.Open(key, isNew, backend.ConnectVault);
                     },
                     TimeProvider.System, cancellationToken, maxFormat: maxFormat),
                 cancellationToken);
+            memory.RequireNewest(tables);
             var path = indexOf(tables.StoreId);
-            string?[] startupWarnings =
-            [
-                SigningKeyFile.Warning(key), inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.FindLeftIndex(path),
-                isCreated ? memory.SuccessorWarning : null,
-            ];
+            var keyWarning = SigningKeyFile.Warning(key);
             IShardIndex index = inBlobs is null
                 ? IndexDirectory.Open(path, tables.StoreId, ownsIndex)
                 : await backend.Start.RunAsync(() => inBlobs.OpenAsync(tables, path, cancellationToken), cancellationToken);
-            memory.Remember(tables, isOriginGiven: origin is not null);
-            return new TablesStore(backend, memory, tables, signer!, index, path, startupWarnings)
+            memory.Remember(tables, signer!);
+            var indexWarning = inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.DeleteLeftIndex(path);
+            return new TablesStore(backend, memory, tables, signer!, index, path, [keyWarning, indexWarning])
             {
                 IsNew = isCreated,
                 LocalLimitMib = inBlobs is null ? settings.CacheMib : null,
@@ -146,9 +148,6 @@ public sealed class TablesStore : Store
             throw;
         }
     }
-
-    /// <inheritdoc/>
-    public override void RememberKeys() => _memory.RememberKeys();
 
     /// <inheritdoc/>
     public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>

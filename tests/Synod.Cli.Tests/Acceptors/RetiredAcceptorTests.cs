@@ -112,18 +112,16 @@ public sealed class RetiredAcceptorTests : IDisposable
         CopyTo(copy);
         var refused = await CliRun.Of($"key create ops --may administer --data {early}");
         Assert.Contains("would vote with the acceptors that the original has", refused.Error, StringComparison.Ordinal);
-        await using var server = await RunningServer.StartAsync(new(copy, "http://127.0.0.1:0") { DeletionGrace = TimeSpan.Zero });
 
-        Assert.Contains("Acceptor 2 is retired", (await server.RunAsync("erase account eve")).Out, StringComparison.Ordinal);
-        await server.RunAsync("ledger delete bank");
-        await server.RunAsync("ledger purge bank --yes");
-        await Following.StatusWithAsync(server.Url, "belongs to its original. Leave it to the original");
+        // No server starts on the copy, but commands open its acceptors.
+        await using (var acceptors = DirectoryAcceptors.TryOpen(copy)!)
+        {
+            var unreached = await acceptors.EraseRetiredAsync(Ledger.ShardKey.Directory, []);
+            Assert.Contains("belongs to its original. Leave it to the original", unreached[2], StringComparison.Ordinal);
+        }
+
         Assert.Equal(ExitCode.Ok, (await CliRun.Of($"acceptors forget 2 --data {copy}")).Code);
-        await Eventually.TrueAsync(async () =>
-            (await server.RunAsync("ledger show --json")).Json.GetProperty("state").GetString() == "purged");
-
         Assert.Contains(_scratch["disk2"], FilesWith("Eve-Secret").Select(Path.GetDirectoryName));
-        Assert.DoesNotContain(copy, FilesWith("Eve-Secret").Select(Path.GetDirectoryName));
 
         void CopyTo(string folder)
         {

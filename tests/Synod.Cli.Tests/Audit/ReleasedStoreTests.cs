@@ -66,6 +66,9 @@ public sealed class ReleasedStoreTests : IDisposable
         using var file = File.OpenRead(Path.Combine(Checkout.Root, "tests", "data", "stores", name));
         using var archive = new GZipStream(file, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, _scratch.Root, overwriteFiles: false);
+
+        // With this note, the unpacked directory would be a copy. A promotion would raise its format.
+        Array.ForEach(Directory.GetFiles(_scratch.Root, "synod.files", SearchOption.AllDirectories), File.Delete);
     }
 
     private T Read<T>(string name) => JsonSerializer.Deserialize<T>(File.ReadAllText(_scratch[name]))!;

@@ -37,7 +37,7 @@ public sealed partial class AdviceTests
 
     [FactIf(Has.Linux)]
     [Trait("Tier", "Long")]
-    public async Task Advice_on_a_copied_directory_forgets_the_acceptor_of_its_original_and_promotes_it()
+    public async Task Advice_on_a_copied_directory_promotes_it_and_forgets_a_retired_acceptor()
     {
         await StartAsync();
         await _server.OpenBankAsync();
@@ -46,12 +46,12 @@ public sealed partial class AdviceTests
         await StopAsync();
         await Tool.RunAsync("cp", "-r", Data, _scratch["my copy"]);
         _name = "my copy";
-        await StartAsync();
+        Directory.Delete(_scratch["disk"], recursive: true);
 
+        await FollowAsync((await Assert.ThrowsAsync<Storage.Sqlite.StoreDirectoryException>(() => StartAsync())).Message, "promote");
+        await StartAsync();
         await FollowAsync(Ok(await _server.RunAsync("erase account customers:42")).Out, "acceptors forget");
-        var warning = await WarningAsync("is a copy, with the name");
         await StopAsync();
-        await FollowAsync(warning, "promote");
 
         await StartAsync();
         await DoAsync("transfer --debit cash --credit customers:42 --amount 1 --id next");

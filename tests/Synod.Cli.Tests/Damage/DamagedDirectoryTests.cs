@@ -22,7 +22,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
     [InlineData("signing.key", "signing.key", "signing.key")]
     [InlineData("access.json", "marker that names its first slot is missing", "The keys cannot be read")]
     [InlineData("access.locked", null, null)]
-    [InlineData("synod.files", null, "is a copy")]
+    [InlineData("synod.files", null, null)]
     [InlineData("synod.backup", null, null)]
     [InlineData("synod.creator", null, null)]
     [InlineData("checked.json", null, null)]
@@ -107,6 +107,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
             File.Copy(file, copy);
         }
 
+        Storage.Sqlite.SqliteStoreDirectory.Promote(data, Proofs.Timeline.First);
         damage(data);
         return original.Books.CheckAsync(new ServerOptions(data, "http://127.0.0.1:0"), [data], report);
     }

@@ -190,6 +190,9 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         internal async Task ResetAsync()
         {
             await _putBack!();
+
+            // On PostgreSQL, the key would remember the store that an earlier case has restored.
+            Array.ForEach(Directory.GetDirectories(_scratch.Root, "*.memory"), folder => Directory.Delete(folder, recursive: true));
             await Task.WhenAll((await IndexServer.ReadBlobsAsync()).Select(one => IndexServer.Blobs.DeleteAsync(one.Name, default)));
             await Task.WhenAll(Blobs.Select(blob => IndexServer.Blobs.WriteAsync(blob.Key, blob.Value, default)));
         }

@@ -35,6 +35,7 @@ public sealed class CheckpointCommandTests : IDisposable
         }
 
         var trusted = await File.ReadAllTextAsync(Saved);
+        Storage.Sqlite.SqliteStoreDirectory.Promote(copy, Proofs.Timeline.First);
         await using var putBack = await RunningServer.StartAsync(copy);
         var shorter = await FollowAsync(putBack);
         await PayAsync(putBack, "false", 5);

@@ -20,7 +20,7 @@ public sealed class EnvironmentTests
         var group = azure.Groups["rg-bank"];
         Assert.Equal("shop-1", group.Owner);
         Assert.Equal(Named("kv-", "stbackup", "stgrains", "stsynod1", "stsynod2", "stsynod3"), group.Locked);
-        Assert.Equal(["start 0", "start 1", "start 2"], azure.Events);
+        Assert.Equal(["start 0", "stop 0", "start 0", "start 1", "start 2"], azure.Events);
         var store = azure.Deployments["silo-0"]["store"];
         Assert.Equal(3, store.Split(' ').Length);
 

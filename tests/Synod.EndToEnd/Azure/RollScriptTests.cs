@@ -88,13 +88,26 @@ public sealed class RollScriptTests
     }
 
     [TheoryIf(Has.Linux)]
-    [InlineData("", "mustExist=false")]
-    [InlineData("true", "mustExist=true")]
-    public async Task Only_protected_silos_refuse_to_create_a_store(string protect, string setting)
+    [InlineData("", "start 0, stop 0, start 0", 1)]
+    [InlineData("false", "start 0, stop 0, start 0", 1)]
+    [InlineData("true", "start 0", 0)]
+    public async Task Only_the_first_revision_of_an_unprotected_environment_may_create_a_store(string protect, string events, int creators)
     {
-        await using var apps = new Apps { Fails = line => IsSiloWithout(line, setting) };
+        var calls = new List<string>();
+        await using var apps = new Apps();
         (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_PROTECT"]) = ("1", protect);
+        apps.Fails = line =>
+        {
+            calls.Add(line);
+            return false;
+        };
+
+        await apps.RollAsync("old");
+        Assert.Equal((events, "true"), (apps.Story, apps.Deployments["silo-0"]["mustExist"]));
         await apps.RollAsync("new");
+        await apps.RollAsync("new", "--together");
+
+        Assert.Equal(creators, calls.Count(line => line.Contains("mustExist=false", StringComparison.Ordinal)));
     }
 
     [FactIf(Has.Linux)]
@@ -103,7 +116,7 @@ public sealed class RollScriptTests
         await using var apps = new Apps();
         (string Variable, string Parameter, string Value)[] settings =
         [
-            ("SYNOD_SILO_CPUS", "siloCpus", "4"), ("SYNOD_FAILOVER_AFTER", "failoverAfter", "2"), ("SYNOD_PROTECT", "mustExist", "true"),
+            ("SYNOD_SILO_CPUS", "siloCpus", "4"), ("SYNOD_FAILOVER_AFTER", "failoverAfter", "2"),
             ("SYNOD_SLEEP_AFTER", "sleepAfter", "10m"), ("SYNOD_CONSOLE_SCOPE", "consoleScope", "openid $(exit) 'a=b' *"),
         ];
         Array.ForEach(settings, setting => apps.Settings[setting.Variable] = setting.Value);

@@ -51,13 +51,15 @@ public sealed class ChartTests : IDisposable
                 + "| kubectl create -n books -f - --dry-run=server --validate=strict --warnings-as-errors");
         }
 
-        await RunAsync("helm install synod \"$CHART\" -n books --set backup.none=true");
+        // No controller runs here that could finish the job of the first start.
+        await RunAsync("helm install synod \"$CHART\" -n books --no-hooks --set backup.none=true");
         await AssertUpgradesNeedAllPodsAsync();
         var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set backup.none=true,machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
 
         // Silos have no quorum to lose, but must not turn into machines with an empty store.
-        await RunAsync($"helm install silos \"$CHART\" -n books --set '{Silos}'");
+        await RunAsync($"helm install silos \"$CHART\" -n books --set '{Silos},mustExist=true'");
+        await RunAsync("kubectl get configmap silos-store -n books");
         await RunAsync("helm upgrade silos \"$CHART\" -n books --reuse-values --set postgres.silos=2");
         (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade silos \"$CHART\" -n books --reset-values --set backup.none=true"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
@@ -165,6 +167,25 @@ public sealed class ChartTests : IDisposable
     }
 
     [TheoryIf(Has.Kubernetes)]
+    [InlineData("machines=1", "post-install,post-upgrade", "Service Job ConfigMap")]
+    [InlineData(Silos, "post-install,post-upgrade", "Service Job ConfigMap")]
+    [InlineData("backup.claim=b,restore.folder=old", "pre-install,pre-upgrade", "ConfigMap")]
+    public async Task Once_there_is_a_store_a_config_map_forbids_another(string values, string phases, string kinds)
+    {
+        var chart = await Chart.RenderAsync("--no-hooks=false", "--set", values);
+        var hooks = chart.Objects.Where(one => Hook(one, "") is not null).OrderBy(one => Hook(one, "-weight")).ToArray();
+        var source = chart.Machines.Items("template.spec.containers").Single().Items("env")
+            .Single(one => one.Text("name") == "SYNOD_MUST_EXIST").At("valueFrom.configMapKeyRef");
+
+        Assert.Equal(kinds, string.Join(' ', hooks.Select(one => one.Text("kind"))));
+        Assert.All(hooks, one => Assert.Equal(phases, Hook(one, "")));
+        Assert.Equal((hooks[^1].Text("metadata.name"), "true"), (source.Text("name"), source.Text("optional")));
+        Assert.Equal(("true", null), (hooks[^1].Text("data." + source.Text("key")), Hook(hooks[^1], "-delete-policy")));
+
+        static string? Hook(JsonNode one, string suffix) => one["metadata"]?["annotations"]?["helm.sh/hook" + suffix]?.ToString();
+    }
+
+    [TheoryIf(Has.Kubernetes)]
     [InlineData(Silos)]
     [InlineData("machines=3")]
     public async Task An_uninstall_keeps_the_volumes_that_remember_the_store(string values) =>
@@ -259,14 +280,14 @@ public sealed class ChartTests : IDisposable
         const string Upgrade = "helm upgrade synod \"$CHART\" -n books --reuse-values --set image.tag=next";
         var (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
         Assert.Matches("Only 0 of 3 pods.*forceRevision=2", refusal);
-        await RunAsync(Upgrade + ",forceRevision=2");
+        await RunAsync(Upgrade + ",forceRevision=2 --no-hooks");
 
         await SetReadyAsync(2);
         (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
         Assert.Matches("Only 2 of 3 pods.*forceRevision=3", refusal);
 
         await SetReadyAsync(3);
-        await RunAsync(Upgrade);
+        await RunAsync(Upgrade + "; kubectl get configmap synod-store -n books");
 
         // The chart of 1.10 names no protocol. No controller runs here that could finish a deletion in the foreground.
         await RunAsync("kubectl annotate statefulset synod -n books synod/protocol-");

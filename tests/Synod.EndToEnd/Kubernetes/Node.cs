@@ -88,7 +88,7 @@ internal sealed partial class Node : IAsyncDisposable
         var dockerfile = image?.Dockerfile ?? File.ReadAllText(Path.Combine(Checkout.Root, "Dockerfile"));
         var program = image is null ? SingleFile ?? AppContext.BaseDirectory : Path.Combine(image.Folder, "tools");
         string[] silo = image is null ? [] : [Path.Combine(image.Folder, "silo"), "/app/silo", "ro"];
-        var variables = container.Items("env").ToDictionary(
+        var variables = container.Items("env").Where(one => one.Text("valueFrom.configMapKeyRef") is null).ToDictionary(
             one => one.Text("name")!,
             one => one.Text("valueFrom.fieldRef.fieldPath") == "status.podIP" ? AddressOf(pod.Host) : one.Text("value")!);
         var entry = container["command"] ?? JsonNode.Parse(dockerfile.Split("\nENTRYPOINT ")[1])!;

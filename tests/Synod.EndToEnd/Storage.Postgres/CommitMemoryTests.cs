@@ -54,7 +54,6 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
     public async Task A_process_that_cannot_notice_a_setback_says_so_until_another_vouches()
     {
         Assert.Empty(await WarningsAsync("kept"));
-        Assert.Contains("no --data", Assert.Single(await WarningsAsync(null)), StringComparison.Ordinal);
         Assert.Empty(await WarningsAsync("first"));
 
         await RestartAsync();
@@ -70,10 +69,10 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         Task RestartAsync() => postgres.Server.SqlAsync(
             $"update {Schema}.writer set written = '2000-01-01'; update {Schema}.item set version = 1 where kind = 'SynodRestart'");
 
-        async Task<string[]> WarningsAsync(string? directory)
+        async Task<string[]> WarningsAsync(string directory)
         {
             await using var backend = new PostgresBackend();
-            backend.RememberCommits(directory is null ? null : _scratch[directory]);
+            backend.RememberCommits(_scratch[directory]);
             await backend.Connect(_url).Table(SharedTables.StoreTable).CreateIfMissingAsync(default);
             await backend.Connect(_url).CheckCommitsAsync();
             return [.. backend.Warnings];
@@ -167,7 +166,7 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         await ServeAsync(null, _url, other);
         await postgres.Server.SqlAsync($"truncate {Schema}.writer");
         await using var backend = new PostgresBackend();
-        backend.RememberCommits(null);
+        backend.RememberCommits(_scratch["empty"]);
         var service = backend.Connect(_url);
         await service.VoteAsync();
 
@@ -281,7 +280,7 @@ public sealed class CommitMemoryTests(SharedPostgres postgres) : IDisposable
         ITableService[] services;
         await using (var backend = new PostgresBackend())
         {
-            backend.RememberCommits(directory is null ? null : _scratch[directory]);
+            backend.RememberCommits(_scratch[directory ?? $"{Guid.NewGuid()}"]);
             services = Array.ConvertAll(urls, backend.Connect);
             foreach (var service in services)
             {

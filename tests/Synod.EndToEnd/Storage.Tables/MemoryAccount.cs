@@ -13,7 +13,11 @@ internal sealed class MemoryBackend(MemoryAccount[] accounts) : ITableBackend
 {
     public bool AllowsHome { get; init; } = true;
 
+    public bool IsEmulated { get; init; }
+
     public StartRetries Start { get; } = new(onWait: null);
+
+    public bool IsEmulator(string connection) => IsEmulated;
 
     public ITableService Connect(string connection) => accounts.Single(account => account.Address == connection);
 

@@ -5,48 +5,61 @@ public sealed class StoreMemoryTests : IDisposable
 {
     private readonly Scratch _scratch = new();
     private MemoryAccount _account = new("a");
+    private bool _isEmulator;
 
-    private CreationRules Program => new(_scratch.Data, MustExist: false, RefusesSuccessor: true);
+    private static CreationRules WithoutData => new(Data: null, MustExist: false);
+
+    private CreationRules WithData => new(_scratch.Data, MustExist: false);
 
     private string Memory => Path.Combine(_scratch.Data, "store.json");
 
+    private string KeyMemory => _scratch["signing.key.memory"];
+
     public void Dispose() => _scratch.Dispose();
 
-    [Theory]
-    [InlineData(true, null, "had API keys")]
-    [InlineData(false, "books.example", "second history")]
-    public async Task A_store_with_keys_or_a_fixed_origin_gets_no_successor_until_it_is_forgotten(bool hasKeys, string? origin, string why)
+    [Fact]
+    public async Task A_store_gets_no_successor_until_the_key_and_the_directory_have_forgotten_it()
     {
-        await LoseStoreAsync(hasKeys, origin);
+        await LoseStoreAsync(WithData);
 
-        await AssertRefusedAsync(Program, why);
-
+        await AssertRefusedAsync(WithoutData, $"delete '{KeyMemory}'");
+        Directory.Delete(KeyMemory, recursive: true);
+        await AssertRefusedAsync(WithData, $"delete '{Memory}'");
         File.Delete(Memory);
-        await using var next = await OpenAsync(Program);
+
+        await using var next = await OpenAsync(WithData);
         Assert.True(next.IsNew);
         Assert.Empty(next.Warnings);
     }
 
-    [Theory]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    public async Task A_plain_store_and_an_own_silo_get_a_successor_with_a_warning(bool hasKeys, bool isProgram)
+    [Fact]
+    public async Task An_emulator_may_start_empty()
     {
-        await LoseStoreAsync(hasKeys, origin: null);
+        _isEmulator = true;
+        await LoseStoreAsync(WithData);
 
-        await using var next = await OpenAsync(Program with { RefusesSuccessor = isProgram });
+        await using var next = await OpenAsync(WithData);
 
-        Assert.Contains("remembers the store", Assert.Single(next.Warnings), StringComparison.Ordinal);
+        Assert.True(next.IsNew);
+        Assert.False(Directory.Exists(KeyMemory));
     }
+
+    [Theory]
+    [InlineData("UseDevelopmentStorage=true", true)]
+    [InlineData("AccountName=dev;AccountKey=ZGV2;TableEndpoint=http://127.0.0.1:1/dev", true)]
+    [InlineData("AccountName=books;AccountKey=ZGV2;EndpointSuffix=core.windows.net", false)]
+    public void Only_tables_on_this_machine_are_an_emulator(string connection, bool isEmulator) =>
+        Assert.Equal(isEmulator, new AzureTables.AzureBackend().IsEmulator(connection));
 
     [Fact]
     public async Task MustExist_creates_no_store_and_opens_any_that_exists()
     {
-        await LoseStoreAsync(hasKeys: true, origin: null);
-        await AssertRefusedAsync(Program with { Data = null, MustExist = true }, "--must-exist");
-        await (await OpenAsync(Program with { Data = null })).DisposeAsync();
+        await LoseStoreAsync(WithData);
+        Directory.Delete(KeyMemory, recursive: true);
+        await AssertRefusedAsync(WithoutData with { MustExist = true }, "--must-exist");
+        await (await OpenAsync(WithoutData)).DisposeAsync();
 
-        await using var other = await OpenAsync(Program with { MustExist = true });
+        await using var other = await OpenAsync(WithData with { MustExist = true });
 
         Assert.Contains(other.Id, await File.ReadAllTextAsync(Memory), StringComparison.Ordinal);
     }
@@ -54,33 +67,25 @@ public sealed class StoreMemoryTests : IDisposable
     [Fact]
     public async Task A_damaged_memory_refuses_a_creation_and_otherwise_only_warns()
     {
-        await LoseStoreAsync(hasKeys: false, origin: null);
+        await LoseStoreAsync(WithData);
+        Directory.Delete(KeyMemory, recursive: true);
         await File.WriteAllTextAsync(Memory, "{");
-        await AssertRefusedAsync(Program, "cannot be read");
-        await (await OpenAsync(Program with { Data = null })).DisposeAsync();
+        await AssertRefusedAsync(WithData, "remembers one");
+        await (await OpenAsync(WithoutData)).DisposeAsync();
         Directory.CreateDirectory(Memory + ".new");
 
-        await using var store = await OpenAsync(Program);
+        await using var store = await OpenAsync(WithData);
 
         Assert.Contains("cannot be written", Assert.Single(store.IndexWarnings), StringComparison.Ordinal);
     }
 
-    private Task<TablesStore> OpenAsync(CreationRules rules, string? origin = null) => TablesStore.OpenAsync(
-        new MemoryBackend([_account]), ["a"], null, origin, null, _scratch["signing.key"], id => _scratch[id], ownsIndex: false,
-        new IndexSettings(), null, rules, default);
+    private Task<TablesStore> OpenAsync(CreationRules rules) => TablesStore.OpenAsync(
+        new MemoryBackend([_account]) { IsEmulated = _isEmulator }, ["a"], null, null, null, _scratch["signing.key"], id => _scratch[id],
+        ownsIndex: false, new IndexSettings(), null, rules, default);
 
-    private async Task LoseStoreAsync(bool hasKeys, string? origin)
+    private async Task LoseStoreAsync(CreationRules rules)
     {
-        await using (var store = await OpenAsync(Program, origin))
-        {
-            if (hasKeys)
-            {
-                store.RememberKeys();
-            }
-        }
-
-        // A start that neither names the origin nor reads the keys must forget nothing.
-        await (await OpenAsync(Program)).DisposeAsync();
+        await (await OpenAsync(rules)).DisposeAsync();
         _account = new MemoryAccount("a");
     }
 

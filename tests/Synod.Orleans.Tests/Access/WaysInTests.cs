@@ -107,6 +107,8 @@ public sealed class WaysInTests : IDisposable
             await TarFile.ExtractToDirectoryAsync(files, _scratch.Root, overwriteFiles: false);
         }
 
+        Storage.Sqlite.SqliteStoreDirectory.Promote(_scratch.Data, Proofs.Timeline.First);
+
         // These keys leave the store's format as it is, and so are stored as the last release stored them.
         await CreateKeysAsync();
 

@@ -116,6 +116,7 @@ public sealed class PromotionTests : IDisposable
             LiveFile.Copy(file, target);
         }
 
+        SqliteStoreDirectory.Promote(Copy, Proofs.Timeline.First);
         if (changesKey)
         {
             var keys = new SigningKeyEditor(Path.Combine(Copy, "signing.key"));

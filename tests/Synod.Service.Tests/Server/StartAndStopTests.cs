@@ -71,7 +71,7 @@ public sealed class StartAndStopTests : IDisposable
     }
 
     [Fact]
-    public async Task On_a_copy_of_a_data_directory_it_serves_and_warns_wherever_an_operator_looks()
+    public async Task On_a_copy_of_a_data_directory_it_refuses_to_start()
     {
         await (await StartAsync(Options)).DisposeAsync();
         var copy = Directory.CreateDirectory(Path.Combine(_root, "copy")).FullName;
@@ -81,12 +81,9 @@ public sealed class StartAndStopTests : IDisposable
             LiveFile.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
         }
 
-        await using var server = await StartAsync(Options with { Data = copy });
-        using var http = HttpOf(server);
+        var refusal = await Assert.ThrowsAsync<Storage.Sqlite.StoreDirectoryException>(() => StartAsync(Options with { Data = copy }));
 
-        Assert.Contains($"Warning: '{copy}' is a copy", _output.ToString(), StringComparison.Ordinal);
-        Assert.StartsWith($"'{copy}' is a copy", Assert.Single((await Patient.Client(http).ReadStatusAsync()).Warnings));
-        Assert.Contains("is a copy", await http.GetStringAsync("/health/ready"), StringComparison.Ordinal);
+        Assert.StartsWith($"'{copy}' is a copy", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -119,14 +119,37 @@ public sealed class NodeStoreTests
         Directory.Move(trio.PathOf("2"), trio.PathOf("newest"));
         Directory.Move(trio.PathOf("old"), trio.PathOf("2"));
 
+        // After this false declaration, only the other nodes can notice.
+        NodeDirectory.Promote(trio.PathOf("2"));
         await trio.StartAsync(1, 3);
         await trio.StartAsync(2);
-        Assert.Contains("older copy", Assert.Single(trio[2].Warnings), StringComparison.Ordinal);
+        Assert.Contains("Its file is an older copy", Assert.Single(trio[2].Warnings), StringComparison.Ordinal);
         Assert.Equal("on 1 and 2 only", await trio.ReadAsync(2));
 
         await trio.StopAsync(2);
         Directory.Delete(trio.PathOf("2"), recursive: true);
         Directory.Move(trio.PathOf("newest"), trio.PathOf("2"));
+        NodeDirectory.Promote(trio.PathOf("2"));
+        await trio.StartAsync(2);
+        Assert.Empty(trio[2].Warnings);
+    }
+
+    [FactIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    public async Task A_node_that_was_copied_to_another_disk_votes_after_its_promotion()
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        await trio.StopAsync(2);
+        Directory.Move(trio.PathOf("2"), trio.PathOf("old"));
+        await Tool.RunAsync("cp", "-a", trio.PathOf("old"), trio.PathOf("2"));
+
+        await trio.StartAsync(2);
+        Assert.Matches("is a copy.*'synod promote --data .* --nothing-lost'", Assert.Single(trio[2].Warnings));
+        await trio.StopAsync(2);
+        Assert.Equal(Cli.ExitCode.Usage, (await CliRun.Of(["promote", "--data", trio.PathOf("2"), "--after-loss"])).Code);
+        Assert.Equal(Cli.ExitCode.Ok, (await CliRun.Of(["promote", "--data", trio.PathOf("2"), "--nothing-lost"])).Code);
+
         await trio.StartAsync(2);
         Assert.Empty(trio[2].Warnings);
     }

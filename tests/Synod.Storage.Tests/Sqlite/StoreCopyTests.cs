@@ -3,24 +3,44 @@ namespace Synod.Storage.Sqlite.Tests;
 /// <summary>What a data directory says of the place where it is: beside its original, or on another machine.</summary>
 public sealed class StoreCopyTests : StoreDirectoryTest
 {
-    [Fact]
-    public async Task A_copy_says_so_until_a_person_accepts_it_and_the_original_says_nothing()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_copy_is_refused_until_its_promotion_and_the_original_says_nothing(bool hasNote)
     {
         await Open(3).DisposeAsync();
         Copy(Root, Beside("copy"));
-
-        for (var start = 0; start < 2; start++)
+        if (!hasNote)
         {
-            var warning = Assert.Single(await WarningsAsync(Beside("copy")));
-            Assert.Contains("is a copy", warning, StringComparison.Ordinal);
-            Assert.Contains("synod restore", warning, StringComparison.Ordinal);
-            Assert.Contains($"synod promote --data {Beside("copy")} --after-loss", warning, StringComparison.Ordinal);
-            Assert.Empty(await WarningsAsync(Root));
+            File.Delete(Beside("copy/synod.files"));
         }
+
+        // A command that signs nothing may open the copy, and does not make it an original.
+        await SqliteStoreDirectory.OpenAnyOrCreate(Beside("copy"), null, null, TimeProvider.System).DisposeAsync();
+        var refusal = (await Assert.ThrowsAsync<StoreDirectoryException>(() => WarningsAsync(Beside("copy")))).Message;
+        Assert.Matches("is a copy.*synod restore", refusal);
+        Assert.Contains($"synod promote --data {Beside("copy")} --after-loss", refusal, StringComparison.Ordinal);
+        Assert.Empty(await WarningsAsync(Root));
 
         SqliteStoreDirectory.Promote(Beside("copy"), Proofs.Timeline.First);
         Assert.Empty(await WarningsAsync(Beside("copy")));
+        File.Delete(Beside("copy/synod.files"));
         Assert.Empty(await WarningsAsync(Beside("copy")));
+    }
+
+    [Theory]
+    [InlineData(7u, false)]
+    [InlineData(0u, true)]
+    public async Task A_member_gets_a_new_journal_only_after_a_loss(uint timeline, bool keepsBallots)
+    {
+        await Open().DisposeAsync();
+        Directory.CreateDirectory(In("consortium/trade"));
+        await File.WriteAllTextAsync(In("consortium/trade/ballots"), "");
+        await File.WriteAllTextAsync(In("consortium/trade/decisions"), "");
+
+        SqliteStoreDirectory.Promote(Root, new Proofs.Timeline(timeline));
+
+        Assert.Equal((keepsBallots, true), (File.Exists(In("consortium/trade/ballots")), File.Exists(In("consortium/trade/decisions"))));
     }
 
     [Fact]
@@ -69,6 +89,31 @@ public sealed class StoreCopyTests : StoreDirectoryTest
         {
             Assert.StartsWith($"'/data' is on a network share ({format})", warning, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData("nfs4", false, true)]
+    [InlineData("cifs", false, true)]
+    [InlineData("NTFS", true, true)]
+    [InlineData("virtiofs", false, false)]
+    [InlineData("9p", false, false)]
+    [InlineData("ecryptfs", false, false)]
+    public void Votes_are_refused_only_where_the_share_is_certain(string format, bool isWindows, bool isRefused) =>
+        Assert.Equal(isRefused, NetworkShare.FindRefusal("/data", format, DriveType.Network, isWindows) is not null);
+
+    [Fact]
+    public async Task A_left_index_is_deleted_once_no_process_has_it_open()
+    {
+        await using (var index = IndexDirectory.Open(Root, new string('a', 32)))
+        {
+            Directory.CreateDirectory(In("index"));
+            await File.WriteAllTextAsync(In("index/1.run"), "");
+            Assert.Contains("Another process has it open", IndexDirectory.DeleteLeftIndex(Root), StringComparison.Ordinal);
+            Assert.True(File.Exists(In("index/1.run")));
+        }
+
+        Assert.Null(IndexDirectory.DeleteLeftIndex(Root));
+        Assert.Equal([In("synod.lock")], Directory.GetFiles(Root, "*", SearchOption.AllDirectories));
     }
 
     [Theory]

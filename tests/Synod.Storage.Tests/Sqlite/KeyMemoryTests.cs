@@ -1,0 +1,113 @@
+using Microsoft.Extensions.Time.Testing;
+using Synod.Hosting;
+using Synod.Proofs;
+
+namespace Synod.Storage.Sqlite.Tests;
+
+/// <summary>A data directory whose signing key is outside it, and remembers it.</summary>
+public sealed class KeyMemoryTests : StoreDirectoryTest
+{
+    private string Key => Beside("signing.key");
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("example.com/ledgers")]
+    public async Task An_unmounted_volume_is_refused_and_left_empty_until_it_is_back(string? origin)
+    {
+        await ServeAsync(origin);
+        Directory.Move(Root, Beside("unmounted"));
+
+        await AssertRefusedAsync("There is no store .* 'synod restore --replace --after-loss'", origin);
+
+        Directory.Move(Beside("unmounted"), Root);
+        Assert.Empty(await ServeAsync(origin));
+    }
+
+    [Fact]
+    public async Task A_rotated_key_begins_no_second_store_and_a_new_key_does_under_another_origin()
+    {
+        await ServeAsync("example.com/ledgers");
+        Directory.Delete(Root, recursive: true);
+        var keys = new SigningKeyEditor(Key);
+        keys.Use(keys.Add());
+        await AssertRefusedAsync("remembers the store");
+
+        File.Delete(Key);
+        await AssertRefusedAsync("remembers the store", "example.com/ledgers");
+        Assert.Empty(await ServeAsync());
+    }
+
+    [Fact]
+    public async Task A_directory_that_was_set_back_in_place_is_refused_until_its_promotion()
+    {
+        await ServeAsync();
+        var snapshot = await File.ReadAllTextAsync(In("synod.count"));
+        await ServeAsync();
+        await File.WriteAllTextAsync(In("synod.count"), snapshot);
+
+        await AssertRefusedAsync("was set back.*'synod promote --data .* --after-loss'");
+
+        SqliteStoreDirectory.Promote(Root, new Timeline(7));
+        Assert.Empty(await ServeAsync());
+    }
+
+    [Fact]
+    public async Task A_snapshot_of_a_running_server_is_noticed_without_a_clean_stop()
+    {
+        await ServeAsync();
+        var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
+        await using var counter = new SetbackCounter(files, memory, "votes", time);
+        var snapshot = await File.ReadAllTextAsync(files.Count);
+        time.Advance(SetbackCounter.Period);
+        Assert.False(SetbackCounter.IsSetBack(files, memory, "votes"));
+
+        await File.WriteAllTextAsync(files.Count, snapshot);
+        time.Advance(SetbackCounter.Period);
+
+        Assert.True(SetbackCounter.IsSetBack(files, memory, "votes"));
+        Assert.Contains("replaced while it was open", counter.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Two_servers_on_one_directory_and_an_older_memory_raise_no_alarm()
+    {
+        await ServeAsync();
+        var count = Directory.GetFiles(Key + ".memory", "*.count").Single();
+        var older = await File.ReadAllTextAsync(count);
+        await using (var first = DirectoryStore.Open(Root, null, null, Key))
+        {
+            Assert.Empty(await ServeAsync());
+        }
+
+        Assert.Empty(await ServeAsync());
+        await File.WriteAllTextAsync(count, older);
+        Assert.Empty(await ServeAsync());
+    }
+
+    [Fact]
+    public async Task A_key_in_a_folder_that_cannot_be_written_serves_and_asks_for_must_exist()
+    {
+        await File.WriteAllTextAsync(Key + ".memory", "No folder can be made here.");
+
+        Assert.Empty(await ServeAsync());
+        Assert.Contains("set --must-exist", Assert.Single(await ServeAsync()), StringComparison.Ordinal);
+        Assert.Empty(await ServeAsync(mustExist: true));
+    }
+
+    [Fact]
+    public async Task A_key_that_is_named_inside_the_directory_needs_no_memory()
+    {
+        await DirectoryStore.Open(Root, null, null, In("own.pem")).DisposeAsync();
+
+        Assert.Empty(Directory.GetDirectories(Root, "*.memory"));
+    }
+
+    private async Task<IReadOnlyList<string>> ServeAsync(string? origin = null, bool mustExist = false)
+    {
+        await using var store = DirectoryStore.Open(Root, null, origin, Key, mustExist);
+        return store.Warnings;
+    }
+
+    private async Task AssertRefusedAsync(string pattern, string? origin = null) =>
+        Assert.Matches(pattern, (await Assert.ThrowsAsync<StoreDirectoryException>(() => ServeAsync(origin))).Message);
+}
