@@ -40,6 +40,7 @@ public partial interface ISynodClient
     /// <returns>The ledger. If it is not <see cref="Written{T}.IsNew"/>, it existed before, and may have another tenant's books.</returns>
     /// <exception cref="SynodProblemException">
     /// <see cref="ProblemCodes.LedgerConflict"/>: the name belongs to a ledger with other settings, or to a deleted one.
+    /// <see cref="ProblemCodes.LedgerSealed"/>: it belongs to a ledger that is sealed for deletion.
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The ledger may have been created. Call again.</exception>
     /// <example>
@@ -51,12 +52,10 @@ public partial interface ISynodClient
     Task<Written<LedgerSummary>> CreateLedgerAsync(LedgerName name, int shards = 1, CancellationToken cancellationToken = default);
 
     /// <summary>Creates a ledger with a time zone or other options, which cannot be changed later. It is safe to retry.</summary>
-    /// <returns>
-    /// The ledger. If it is not <see cref="Written{T}.IsNew"/>, it existed before: it may have another tenant's books, even while it is
-    /// sealed for deletion.
-    /// </returns>
+    /// <returns>The ledger. If it is not <see cref="Written{T}.IsNew"/>, it existed before, and may have another tenant's books.</returns>
     /// <exception cref="SynodProblemException">
     /// <see cref="ProblemCodes.LedgerConflict"/>: the name belongs to a ledger with other settings, or to a deleted one.
+    /// <see cref="ProblemCodes.LedgerSealed"/>: it belongs to a ledger that is sealed for deletion.
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The ledger may have been created. Call again.</exception>
     Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken = default);

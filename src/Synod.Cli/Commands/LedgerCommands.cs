@@ -49,12 +49,6 @@ internal static class LedgerCommands
                 ("time zone", written.Value.TimeZone),
                 ("created", LedgerTimes.CalendarOf(written.Value.TimeZone).Show(written.Value.CreatedAt)
                     + (written.IsNew ? "" : " (already exists)"))));
-            if (written.Value.State == LedgerState.Sealed)
-            {
-                session.Output.Note(
-                    $"Warning: the ledger '{written.Value.Name}' is sealed for deletion, and still has its former books. A key for it "
-                    + "can read them. Give a new tenant another name.");
-            }
         });
     }
 

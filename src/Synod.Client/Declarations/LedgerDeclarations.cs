@@ -111,6 +111,10 @@ internal sealed partial class LedgerDeclarations(
         {
             return (await client.CreateLedgerAsync(ledger.Creation, cancellationToken)).Value.State;
         }
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.LedgerSealed)
+        {
+            return LedgerState.Sealed;
+        }
         catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.Clock)
         {
             // Even a repeat is refused until a person accepts the time, and that may need this application to start.

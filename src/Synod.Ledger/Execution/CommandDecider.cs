@@ -365,6 +365,12 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.NameIsSpent(create.Name));
         }
 
+        // As a repeat, it would give a new tenant of that name the former tenant's books.
+        if (overlay.DeletionOf(create.Name).State == LedgerState.Sealed)
+        {
+            return Decision.Refused(Refusals.NameIsSealed(create.Name));
+        }
+
         var isSame = ledger.Entry.Layout == new ShardLayout(create.Shards, create.Together)
             && TimeZoneNames.AreSame(ledger.Entry.TimeZone, create.TimeZone) && ledger.Entry.Additions?.Members == create.Members;
         return isSame ? Decision.Repeated(ledger.Index) : Decision.Refused(Refusals.LedgerConflict(ledger.Entry));

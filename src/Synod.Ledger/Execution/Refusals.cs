@@ -231,6 +231,11 @@ internal static class Refusals
     public static Refusal NameIsSpent(LedgerName ledger) =>
         new(RefusalCode.LedgerConflict, $"The ledger '{ledger}' was deleted, and its name cannot be used again.");
 
+    public static Refusal NameIsSealed(LedgerName ledger) => new(
+        RefusalCode.LedgerSealed,
+        $"The ledger '{ledger}' is sealed for deletion, and still has its books. Give a new ledger another name. To go on with these "
+        + $"books, run 'synod ledger undelete {ledger}'.");
+
     public static Refusal LedgerConflict(LedgerCreated ledger) => new(
         RefusalCode.LedgerConflict,
         ledger.Additions?.Members is { } list

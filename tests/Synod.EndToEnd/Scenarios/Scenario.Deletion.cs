@@ -13,6 +13,7 @@ public partial class Scenario
         await bank.GetAsync("").Is(200, "state=sealed");
         await bank.PayAsync("my:1", 7).Is(200);
         await bank.PayAsync("my:2", 7).Refuses("409 ledger-sealed");
+        await bank.CreateAgainAsync("").Refuses("409 ledger-sealed");
 
         await bank.DeleteAsync("deletion").Is(200, "state=open", "purgeAfter=null");
         await bank.PayAsync("my:3", 7).Is(201);

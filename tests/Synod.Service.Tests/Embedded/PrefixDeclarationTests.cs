@@ -143,6 +143,7 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
 
         Assert.False((await app.SubmitAsync(Acme, Pay("paid"))).IsNew);
         await AssertRefusedAsync("ledger-sealed", () => app.SubmitAsync(Acme, Pay("new")));
+        await AssertRefusedAsync("ledger-sealed", () => app.CreateLedgerAsync(Acme));
         Assert.Matches("^The ledger 'tenant-acme' cannot be given its declared chart.*ledger-sealed", Assert.Single(Warnings));
 
         await Staff.UndeleteLedgerAsync(Acme);

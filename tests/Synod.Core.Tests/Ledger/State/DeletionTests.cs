@@ -63,6 +63,15 @@ public class DeletionTests
     }
 
     [Fact]
+    public void A_sealed_ledger_is_not_created_again_until_it_is_undeleted()
+    {
+        var list = new TestShard(ShardKey.Directory).Have(new CreateLedger(Bank, 2), Step(Sealed, 1));
+
+        Assert.Equal(RefusalCode.LedgerSealed, list.Refusal(new CreateLedger(Bank, 2)));
+        Assert.IsType<Outcome.Repeated>(list.Have(Step(Open, 2)).Do(new CreateLedger(Bank, 2)));
+    }
+
+    [Fact]
     public void A_consortium_ledger_is_not_sealed() => Assert.Equal(
         RefusalCode.LedgerConflict,
         new TestShard(ShardKey.Directory).Have(new CreateLedger(Bank, 1) { Members = Proofs.Hash256.Of("x"u8) }).Refusal(Step(Sealed, 1)));
