@@ -220,7 +220,13 @@ groups:
         for: 5m
         annotations:
           summary: "Grains do not get the events of a ledger"
-          action: "synod status names the subscription, the ledgers, and the silo whose log has the cause."
+          action: "synod subscription list names the subscription, the ledgers, and the silo whose log has the cause."
+      - alert: SynodSubscriptionIsBehind
+        expr: synod_background_trouble{work="backlog"} > 0
+        for: 5m
+        annotations:
+          summary: "Grains get the events of a ledger more than a minute late"
+          action: "synod subscription list shows each lag. If one grows, let the grains take many events in one call."
       - alert: SynodVotesAreMissing
         expr: synod_repair_pending > 0
         for: 1h

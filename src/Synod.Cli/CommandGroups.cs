@@ -18,8 +18,8 @@ internal static class CommandGroups
         ]),
         ("Integration",
         [
-            WatchCommand.Build(options), WebhookCommands.Build(options), ImportCommand.Build(options), ReconcileCommand.Build(options),
-            MirrorCommand.Build(options),
+            WatchCommand.Build(options), WebhookCommands.Build(options), SubscriptionCommands.Build(options), ImportCommand.Build(options),
+            ReconcileCommand.Build(options), MirrorCommand.Build(options),
         ]),
         ("Proofs and audits",
         [

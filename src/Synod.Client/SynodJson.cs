@@ -91,6 +91,8 @@ public sealed partial class SynodJson : JsonSerializerContext;
 [JsonSerializable(typeof(ReplayRequest))]
 [JsonSerializable(typeof(WebhookList))]
 [JsonSerializable(typeof(FailedEventList))]
+[JsonSerializable(typeof(SubscriptionList))]
+[JsonSerializable(typeof(ResumedSubscriptions))]
 [JsonSerializable(typeof(AccountRequest))]
 [JsonSerializable(typeof(AccountRequest[]))]
 [JsonSerializable(typeof(TransactionRequest))]

@@ -125,6 +125,7 @@ public static class GatewayApplication
         {
             KeyEndpoints.Map(api);
             HeadEndpoints.Map(api);
+            SubscriptionEndpoints.Map(api);
         }
 
         HealthEndpoints.Map(all);

@@ -1,3 +1,5 @@
+using Orleans.Concurrency;
+
 namespace Synod.Grains;
 
 /// <summary>
@@ -9,6 +11,12 @@ internal interface IPrefixSubscriptionGrain : IGrainWithStringKey
     /// <summary>Starts the delivery in a new activation, and keeps the activation.</summary>
     [Alias("keep")]
     Task<SubscriptionStatus> KeepAsync();
+
+    /// <summary>Takes the position of one ledger back to the last common event, if the ledger has lost it.</summary>
+    /// <returns>False if the position is not lost.</returns>
+    [Alias("resume")]
+    [AlwaysInterleave]
+    Task<bool> ResumeAsync(LedgerName ledger);
 }
 
 /// <summary>How far a subscription has watched its ledgers. Applications' storages have this type's full name and assembly.</summary>

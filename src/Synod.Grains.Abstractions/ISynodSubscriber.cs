@@ -1,3 +1,5 @@
+using Orleans.Concurrency;
+
 namespace Synod.Grains;
 
 /// <summary>A grain of the application that <c>AddSynodSubscription</c> calls with the events of its key.</summary>
@@ -12,6 +14,21 @@ public interface ISynodSubscriber : IGrainWithStringKey
     Task OnEventAsync(Client.LedgerEvent happened);
 }
 
+/// <summary>A subscriber that takes many events in one call, so that it can save its state once for all of them.</summary>
+[Alias("synod.IBatchSubscriber")]
+public interface ISynodBatchSubscriber : ISynodSubscriber
+{
+    /// <summary>
+    /// Handles 1 to 1,000 events of one ledger, in their order. The subscription does not wait to fill a batch. It must be idempotent for
+    /// each event, as <see cref="ISynodSubscriber.OnEventAsync"/> must: after a failure, they come again in smaller batches.
+    /// </summary>
+    [Alias("events")]
+    Task OnEventsAsync(IReadOnlyList<Client.LedgerEvent> events);
+
+    // During the deployment that introduces batches, an older silo may still deliver single events.
+    Task ISynodSubscriber.OnEventAsync(Client.LedgerEvent happened) => OnEventsAsync([happened]);
+}
+
 /// <summary>Delivers the events of one subscription for the whole cluster. Its key is the ledger and the subscription's name.</summary>
 [Alias("synod.ISubscriptionGrain")]
 internal interface ISubscriptionGrain : IGrainWithStringKey
@@ -20,6 +37,11 @@ internal interface ISubscriptionGrain : IGrainWithStringKey
     /// <param name="hasGrown">True if the ledger may have new entries. Only that ends a rest, or puts it off.</param>
     [Alias("wake")]
     Task<SubscriptionStatus> WakeAsync(bool hasGrown);
+
+    /// <summary>Takes the position back to the last common event, if the ledger has lost it.</summary>
+    /// <returns>False if the position is not lost.</returns>
+    [Alias("resume")]
+    Task<bool> ResumeAsync();
 }
 
 /// <summary>Wakes a set of subscriptions for the whole cluster. Its key is a hash of theirs.</summary>
@@ -30,14 +52,17 @@ internal interface IWatchGrain : IGrainWithStringKey
     /// <returns>The subscriptions that do not rest, by their keys.</returns>
     [Alias("keep")]
     Task<Dictionary<string, SubscriptionStatus>> KeepAsync();
-}
 
-/// <summary>The state of a delivery.</summary>
-/// <param name="IsResting">True if it has delivered everything and has stopped reading, so that its ledger can sleep.</param>
-/// <param name="Problem">Why or where its last attempt has failed; null if it has not.</param>
-/// <param name="IsPassing">True if the problem is one that ends by itself.</param>
-[GenerateSerializer, Immutable, Alias("synod.SubscriptionStatus")]
-internal sealed record SubscriptionStatus(bool IsResting = false, string? Problem = null, bool IsPassing = false);
+    /// <summary>The same, with the subscriptions that rest.</summary>
+    [Alias("list")]
+    Task<Dictionary<string, SubscriptionStatus>> ListAsync();
+
+    /// <summary>Takes each position that a ledger has lost back to the last common event.</summary>
+    /// <returns>The keys of those subscriptions.</returns>
+    [Alias("resume")]
+    [AlwaysInterleave]
+    Task<string[]> ResumeAsync(LedgerName ledger);
+}
 
 /// <summary>The state of a subscription's grain. Applications' storages have this type's full name and assembly.</summary>
 [GenerateSerializer, Alias("synod.SubscriptionPosition")]

@@ -25,8 +25,8 @@ internal sealed class PrivateGateway : IDisposable
 
     public PrivateGateway(
         ClusterLedgers ledgers, ClusterPorts ports, MemoryBudget memory, ILoggerFactory logs, IHostApplicationLifetime silo,
-        IConfiguration configuration, PrefixDeclarations prefixes, AwaitDeclarations declarations, GatewayOptions? options = null,
-        IGatewayAdditions? additions = null)
+        IConfiguration configuration, PrefixDeclarations prefixes, AwaitDeclarations declarations, SubscriptionMonitor subscriptions,
+        GatewayOptions? options = null, IGatewayAdditions? additions = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
@@ -43,6 +43,7 @@ internal sealed class PrivateGateway : IDisposable
         // Not as a guest, which leaves access control to its host.
         builder.Services.AddRouting().AddSingleton(logs).AddSingleton(memory).AddSingleton<ILedgerService>(ledgers)
             .AddSingleton(new LastBackup(() => ports.BackupNote)).AddSingleton(prefixes)
+            .AddSingleton<IClusterSubscriptions>(new ClusterSubscriptions(subscriptions))
             .AddSynodGateway((options ?? new GatewayOptions()) with { IsGuest = false, IsInOwnSilo = true });
         additions?.AddServices(builder.Services);
         _app = builder.Build();

@@ -22,7 +22,7 @@ internal static class SiloRoutes
     private static readonly string[] ApiPaths =
     [
         "/v1/ledgers", "/v1/keys", "/v1/key-log", "/v1/authors", "/v1/caller", "/v1/status", "/v1/heads", "/v1/clock", "/v1/format",
-        "/health/live", "/health/ready", "/health/voting", "/health/whole", "/health/timeline", "/health/key-changes",
+        "/v1/subscriptions", "/health/live", "/health/ready", "/health/voting", "/health/whole", "/health/timeline", "/health/key-changes",
     ];
 
     /// <param name="callerOf">Makes callers of the application's users; null if only keys count.</param>

@@ -15,13 +15,14 @@ public static class SynodSubscriptionExtensions
 {
     /// <summary>
     /// Calls grains with the events of a ledger, once for the whole cluster. Call it on every silo that may deliver them. Such a silo needs
-    /// <c>AddSynodClient</c>, and a grain storage for the position; otherwise its start fails.
+    /// <c>AddSynodClient</c>, and a grain storage for the position; otherwise its start fails. It also fails if two subscriptions without
+    /// <see cref="SynodSubscriptionOptions.Keys"/> would give one grain the events of two ledgers.
     /// </summary>
     /// <remarks>
     /// No event is skipped, so a grain that keeps failing stops the subscription. The health check <c>synod-subscription:LEDGER:NAME</c> is
     /// then unhealthy, and the status of each silo warns. The check is degraded while the ledger does not respond or does not exist yet.
     /// </remarks>
-    /// <typeparam name="TGrain">The interface of the grains.</typeparam>
+    /// <typeparam name="TGrain">The interface of the grains. It may extend <see cref="ISynodBatchSubscriber"/>.</typeparam>
     /// <param name="options">Which events and which grains; null to give each event to the grains of its accounts.</param>
     /// <exception cref="ArgumentException">The ledger has no name, an option is empty, or the type is a class.</exception>
     /// <exception cref="InvalidOperationException">The silo has a subscription of this name to this ledger already.</exception>
@@ -56,7 +57,7 @@ public static class SynodSubscriptionExtensions
     /// Each ledger has its own position, so a grain that keeps failing stops only its ledger. The status of each silo then names that
     /// ledger, and the health check <c>synod-subscription:PREFIX*:NAME</c> is unhealthy. A ledger without new entries costs no request.
     /// </remarks>
-    /// <typeparam name="TGrain">The interface of the grains.</typeparam>
+    /// <typeparam name="TGrain">The interface of the grains. It may extend <see cref="ISynodBatchSubscriber"/>.</typeparam>
     /// <param name="prefix">The beginning of the ledgers' names, such as <c>tenant-</c>; empty for all ledgers.</param>
     /// <param name="options">Which events and which grains; null to give each event to the grains of its accounts.</param>
     /// <exception cref="ArgumentException">
@@ -91,6 +92,8 @@ public static class SynodSubscriptionExtensions
 
         silo.Services.AddSingleton(subscription).TryAddSingleton(SubscriptionPace.Default);
         silo.Services.TryAddSingleton<SharedKeys>();
+        silo.Services.TryAddEnumerable(
+            ServiceDescriptor.Singleton<IConfigurationValidator, SharedKeys>(services => services.GetRequiredService<SharedKeys>()));
         silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IGrainPropertiesProvider, WatchGrain.Publisher>());
         silo.Services.AddSingleton<IConfigurationValidator>(services => new Requirements(subscription, services));
         silo.Services.AddHealthChecks().AddCheck(subscription.Name, subscription);

@@ -38,6 +38,8 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(HealthReport))]
 [JsonSerializable(typeof(RepairReport))]
 [JsonSerializable(typeof(ClockReport))]
+[JsonSerializable(typeof(IReadOnlyList<Client.SubscriptionDetails>))]
+[JsonSerializable(typeof(IReadOnlyList<Client.ResumedSubscriptions>))]
 [JsonSerializable(typeof(MemberLineReport))]
 [JsonSerializable(typeof(JoinReport))]
 [JsonSerializable(typeof(EvidenceReport))]

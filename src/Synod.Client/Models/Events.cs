@@ -35,6 +35,13 @@ public sealed record LedgerEvent(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PreviousCursor { get; init; }
+
+    /// <summary>
+    /// For a grain that a subscription calls, the ledger's history, which tells whether earlier events were lost. Null for all other
+    /// readers, and if the silo's API key may read only some of the ledger's accounts.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LedgerHistory? History { get; init; }
 }
 
 /// <summary>The types of events.</summary>

@@ -23,8 +23,8 @@ internal static class LedgerEndpoints
             IsBodyOptional = true,
             Problems =
             [
-                ProblemType.LedgerConflict, ProblemType.EffectiveInFuture, ProblemType.ShardFull, ProblemType.UpgradeIncomplete,
-                ProblemType.OutcomeUnknown,
+                ProblemType.LedgerConflict, ProblemType.LedgerSealed, ProblemType.EffectiveInFuture, ProblemType.ShardFull,
+                ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
             ],
         }).WithMetadata(new ForEveryCaller());
         routes.MapGet("/v1/ledgers", ListAsync).Produces<LedgerList>().Document(new()

@@ -50,7 +50,7 @@ internal sealed class CallRules(IOptions<GrainAccessOptions> access, IOptions<De
 
     private CallRule OfContract(Type called)
     {
-        if (called == typeof(ISynodSubscriber))
+        if (called == typeof(ISynodSubscriber) || called == typeof(ISynodBatchSubscriber))
         {
             return CallRule.Delivery;
         }

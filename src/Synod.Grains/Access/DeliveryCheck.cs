@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Synod.Grains;
 
-/// <summary>Admits only Synod's subscriptions to <see cref="ISynodSubscriber.OnEventAsync"/>.</summary>
+/// <summary>Admits only Synod's subscriptions to <see cref="ISynodSubscriber"/> and <see cref="ISynodBatchSubscriber"/>.</summary>
 /// <remarks>It takes the grain factory late, because Orleans needs the call filters to build that.</remarks>
 internal sealed class DeliveryCheck(IServiceProvider services)
 {
@@ -17,7 +17,8 @@ internal sealed class DeliveryCheck(IServiceProvider services)
         if (sent is not DeliveryPass pass || !await IsConfirmedAsync(pass))
         {
             throw new UnauthorizedAccessException(
-                "Only Synod's subscriptions may call OnEventAsync. To hand a grain an event yourself, give the grain another method.");
+                "Only Synod's subscriptions may call OnEventAsync and OnEventsAsync. To hand a grain an event yourself, give the grain "
+                + "another method.");
         }
     }
 

@@ -10,26 +10,40 @@ internal sealed class SubscriptionWarnings(TimeProvider time)
 
     // When each subscription's problem was first seen.
     private Dictionary<string, long> _failingSince = [];
-    private volatile string[] _current = [];
+    private volatile string[] _stopped = [];
+    private volatile string[] _late = [];
 
-    /// <summary>The warnings. Any thread may read them.</summary>
-    public IReadOnlyList<string> Current => _current;
+    /// <summary>The warnings about subscriptions that fail. Any thread may read them.</summary>
+    public IReadOnlyList<string> Stopped => _stopped;
 
-    /// <param name="statuses">
-    /// The statuses by subscription key. A subscription appears twice if two silos with different sets of subscriptions both host it.
-    /// </param>
-    public void Update(IEnumerable<KeyValuePair<string, SubscriptionStatus>> statuses)
+    /// <summary>The warnings about subscriptions that deliver late. Any thread may read them.</summary>
+    public IReadOnlyList<string> Late => _late;
+
+    /// <param name="statuses">The statuses by subscription key.</param>
+    public void Update(Dictionary<string, SubscriptionStatus> statuses)
     {
         var now = time.GetTimestamp();
-        var failing = statuses.Where(one => one.Value.Problem is not null).DistinctBy(one => one.Key).ToArray();
+        var sorted = statuses.OrderBy(one => one.Key, StringComparer.Ordinal).ToArray();
+        var failing = Array.FindAll(sorted, one => one.Value.Problem is not null);
         _failingSince = failing.ToDictionary(one => one.Key, one => _failingSince.GetValueOrDefault(one.Key, now));
-        var warnings = failing
+        var stopped = failing
             .Where(one => !one.Value.IsPassing || time.GetElapsedTime(_failingSince[one.Key], now) >= PassingFor)
-            .OrderBy(one => one.Key, StringComparer.Ordinal)
-            .Select(one => $"The subscription '{one.Key}' has stopped. {one.Value.Problem}")
-            .ToArray();
-        _current = warnings.Length <= MaxWarnings
-            ? warnings
-            : [.. warnings[..MaxWarnings], $"Further subscriptions that have stopped: {warnings.Length - MaxWarnings}."];
+            .Select(one => $"The subscription '{one.Key}' has stopped. {one.Value.Problem}{AdviceFor(one.Value)}");
+        var late =
+            from one in sorted
+            let ledger = one.Value.Late
+            where ledger is not null
+            select $"The subscription '{one.Key}' is {(long)ledger.Lag.TotalSeconds} seconds behind the ledger '{ledger.Ledger}'. "
+                + "See 'synod subscription list'.";
+        _stopped = Shorten([.. stopped], "have stopped");
+        _late = Shorten([.. late], "are behind");
     }
+
+    private static string AdviceFor(SubscriptionStatus status) => status.State == DeliveryState.HistoryLost
+        ? " A recovery has lost events that it had delivered. See 'synod subscription list', and run 'synod subscription resume'."
+        : "";
+
+    private static string[] Shorten(string[] warnings, string state) => warnings.Length <= MaxWarnings
+        ? warnings
+        : [.. warnings[..MaxWarnings], $"Further subscriptions that {state}: {warnings.Length - MaxWarnings}."];
 }

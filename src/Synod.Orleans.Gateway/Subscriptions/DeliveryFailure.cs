@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.Runtime.Messaging;
 using Synod.Client;
 using Synod.Gateway;
+using Synod.Grains;
 
 namespace Synod.Orleans;
 
@@ -12,6 +13,9 @@ namespace Synod.Orleans;
 /// <param name="Cause">The exception of the application's grain, of its storage or of the ledger's client.</param>
 internal sealed record DeliveryFailure(string Problem, bool IsPassing, Exception Cause)
 {
+    private const string LostHistory = "The ledger no longer has the events up to its position, as after a recovery with data loss. "
+        + "To go on from the last common event, run 'synod subscription resume' with the ledger's name.";
+
     private static readonly Counter<long> Failures = new Meter(GatewayTelemetry.Name).CreateCounter<long>(
         "synod.subscription.failures", "{failure}", "Failed attempts to deliver events to grains, by subscription.");
 
@@ -20,6 +24,8 @@ internal sealed record DeliveryFailure(string Problem, bool IsPassing, Exception
 
     public LogLevel Level => IsPassing ? LogLevel.Warning : LogLevel.Error;
 
+    public DeliveryState State { get; private init; } = IsPassing ? DeliveryState.Waiting : DeliveryState.Stopped;
+
     /// <summary>Describes an exception, and counts it in the metric.</summary>
     public static DeliveryFailure Count(Subscription subscription, Exception e)
     {
@@ -27,8 +33,10 @@ internal sealed record DeliveryFailure(string Problem, bool IsPassing, Exception
         return e switch
         {
             SubscriberException or PositionException => new(e.Message, IsPassing: false, e.InnerException!),
-            SynodProblemException { Status: 410, Problem.After: { } after } =>
-                new($"{e.Message} Undo the lost events. {AdviceAfterLoss(subscription, after)}", IsPassing: false, e),
+            SynodProblemException { Status: 410, Problem.After: not null } => new(LostHistory, IsPassing: false, e)
+            {
+                State = DeliveryState.HistoryLost,
+            },
 
             // A wrong key, cursor, query or function for keys is not cured by waiting.
             not SynodException or SynodProblemException { Status: 400 or 401 or 403 or 410 } =>
@@ -36,10 +44,6 @@ internal sealed record DeliveryFailure(string Problem, bool IsPassing, Exception
             _ => new($"It waits for the ledger: {e.Message}", IsPassing: true, e),
         };
     }
-
-    private static string AdviceAfterLoss(Subscription subscription, string after) => subscription is LedgerSubscription
-        ? $"Then give the subscription a new Name, and After = \"{after}\"."
-        : "Then give the subscription a new Name, under which it delivers each ledger again.";
 }
 
 /// <summary>A call to a grain of the application has failed.</summary>

@@ -6,38 +6,59 @@ namespace Synod.Orleans;
 /// <summary>The calls that a page of events still needs: those of different grains in parallel, and those of one grain in order.</summary>
 internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page, Func<LedgerEvent, IEnumerable<string>> keysOf)
 {
-    private readonly Dictionary<string, Queue<LedgerEvent>> _left = page.Events
-        .SelectMany(keysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
-        .ToDictionary(events => events.Key, events => new Queue<LedgerEvent>(events));
+    private readonly Recipient[] _recipients =
+    [
+        .. page.Events.SelectMany(keysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
+            .Select(events => new Recipient(subscribers, events.Key, [.. events])),
+    ];
 
     public EventSlice Page => page;
 
-    public int CallsLeft => _left.Values.Sum(events => events.Count);
+    /// <summary>The undelivered events, each counted once for each of its grains.</summary>
+    public int EventsLeft => _recipients.Sum(recipient => recipient.EventsLeft);
 
     /// <summary>Makes the remaining calls. A grain that fails gets no further event, and holds up no other grain.</summary>
     /// <exception cref="SubscriberException">The first failure, after all other grains are done.</exception>
     public async Task DeliverAsync(IGrainFactory grains, DeliveryPass pass, CancellationToken stop)
     {
         RequestContext.Set(DeliveryPass.ContextName, pass);
-        await Task.WhenAll(_left.Select(left => DeliverAsync(grains, left.Key, left.Value, stop)));
+        await Task.WhenAll(_recipients.Select(recipient => recipient.DeliverAsync(grains, stop)));
     }
 
-    private async Task DeliverAsync(IGrainFactory grains, string key, Queue<LedgerEvent> events, CancellationToken stop)
+    /// <summary>One grain, and its events in the page.</summary>
+    private sealed class Recipient(SubscriberGrains subscribers, string key, LedgerEvent[] events)
     {
-        while (events.TryPeek(out var happened))
-        {
-            stop.ThrowIfCancellationRequested();
-            try
-            {
-                await subscribers.Find(grains, key).OnEventAsync(happened).WaitAsync(stop);
-            }
-            catch (Exception e) when (!stop.IsCancellationRequested)
-            {
-                throw new SubscriberException(
-                    $"The grain '{key}' fails at the event {happened.Id} ({happened.Subject}): {e.Message}", e);
-            }
+        private int _delivered;
+        private int _batchSize = subscribers.TakesBatches ? events.Length : 1;
 
-            events.Dequeue();
+        public int EventsLeft => events.Length - _delivered;
+
+        public async Task DeliverAsync(IGrainFactory grains, CancellationToken stop)
+        {
+            while (EventsLeft > 0)
+            {
+                stop.ThrowIfCancellationRequested();
+                var batch = events[_delivered..(_delivered + Math.Min(_batchSize, EventsLeft))];
+                try
+                {
+                    await CallAsync(subscribers.Find(grains, key), batch).WaitAsync(stop);
+                }
+                catch (Exception e) when (!stop.IsCancellationRequested)
+                {
+                    // A batch may take longer than a call may. And if one event is at fault, the retries close in on it.
+                    _batchSize = (batch.Length + 1) / 2;
+                    throw new SubscriberException($"The grain '{key}' fails at {Describe(batch)}: {e.Message}", e);
+                }
+
+                _delivered += batch.Length;
+            }
         }
+
+        private static string Describe(LedgerEvent[] batch) => batch is [var only]
+            ? $"the event {only.Id} ({only.Subject})"
+            : $"the {batch.Length} events from {batch[0].Id} to {batch[^1].Id}";
+
+        private Task CallAsync(ISynodSubscriber grain, LedgerEvent[] batch) =>
+            subscribers.TakesBatches ? ((ISynodBatchSubscriber)grain).OnEventsAsync(batch) : grain.OnEventAsync(batch[0]);
     }
 }

@@ -1,25 +1,33 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using Synod.Client;
 
 namespace Synod.Orleans;
 
-/// <summary>Warns if subscriptions by name would give one grain the events of two ledgers, once for each grain interface.</summary>
-internal sealed partial class SharedKeys(IEnumerable<Subscription> subscriptions, ILogger<SharedKeys> log)
+/// <summary>
+/// Fails the start if subscriptions by name would give one grain the events of two ledgers by default. With
+/// <see cref="SynodSubscriptionOptions.Keys"/> an application may want that, and gets one warning for each grain interface.
+/// </summary>
+internal sealed partial class SharedKeys(
+    IEnumerable<Subscription> subscriptions, IOptions<GrainTypeOptions> types, ILogger<SharedKeys> log) : IConfigurationValidator
 {
-    private readonly ILookup<Type, LedgerSubscription> _byInterface =
-        subscriptions.OfType<LedgerSubscription>().ToLookup(one => one.Subscribers.Interface);
+    private readonly ILookup<Type, LedgerSubscription> _byGrainType =
+        subscriptions.OfType<LedgerSubscription>().ToLookup(one => GrainTypeOf(one, types.Value));
 
     private readonly ConcurrentDictionary<Type, bool> _warned = new();
 
-    /// <summary>Checks the subscriptions without <see cref="SynodSubscriptionOptions.Keys"/>, whose keys are the ids of accounts.</summary>
-    public void CheckDefaults()
+    public void ValidateConfiguration()
     {
-        foreach (var one in _byInterface.SelectMany(group => group).Where(one => one.Options.Keys is null))
+        foreach (var one in _byGrainType.SelectMany(group => group).Where(one => one.Options.Keys is null))
         {
             if (PeersOf(one).FirstOrDefault(peer => peer.Options.Keys is null) is { } other)
             {
-                Warn(one, other);
+                throw new OrleansConfigurationException(
+                    $"The subscriptions '{one.Key}' and '{other.Key}' would give one grain the events of both ledgers, since a grain's key "
+                    + "is only the account's id. Subscribe to all ledgers with a prefix with AddSynodSubscriptions, or set Keys to a "
+                    + "function that puts the ledger into each key. To share the grains on purpose, set Keys too.");
             }
         }
     }
@@ -35,9 +43,10 @@ internal sealed partial class SharedKeys(IEnumerable<Subscription> subscriptions
         try
         {
             var ofOther = happened with { Source = $"/v1/ledgers/{other.Ledger}" };
-            if (subscription.KeysOf(happened).Intersect(other.KeysOf(ofOther)).Any())
+            var isShared = subscription.KeysOf(happened).Intersect(other.KeysOf(ofOther)).Any();
+            if (isShared && _warned.TryAdd(subscription.Subscribers.Interface, true))
             {
-                Warn(subscription, other);
+                LogShared(log, subscription.Key, other.Key);
             }
         }
         catch (Exception)
@@ -46,19 +55,17 @@ internal sealed partial class SharedKeys(IEnumerable<Subscription> subscriptions
         }
     }
 
+    // Two interfaces of one class lead to the same grains. The class is unknown if only other silos have it, or if there are several.
+    private static Type GrainTypeOf(Subscription subscription, GrainTypeOptions types) =>
+        types.Classes.Where(subscription.Subscribers.Interface.IsAssignableFrom).ToArray() is [var only]
+            ? only
+            : subscription.Subscribers.Interface;
+
     private static bool MayShareAccounts(EventQuery one, EventQuery other) =>
         one.Prefix.StartsWith(other.Prefix, StringComparison.Ordinal) || other.Prefix.StartsWith(one.Prefix, StringComparison.Ordinal);
 
-    private IEnumerable<LedgerSubscription> PeersOf(LedgerSubscription one) => _byInterface[one.Subscribers.Interface]
+    private IEnumerable<LedgerSubscription> PeersOf(LedgerSubscription one) => _byGrainType[GrainTypeOf(one, types.Value)]
         .Where(other => other.Ledger != one.Ledger && MayShareAccounts(one.Options.Query, other.Options.Query));
-
-    private void Warn(LedgerSubscription one, LedgerSubscription other)
-    {
-        if (_warned.TryAdd(one.Subscribers.Interface, true))
-        {
-            LogShared(log, one.Key, other.Key);
-        }
-    }
 
     /// <seealso href="docs/guides/orleans.md#events-in-your-grains"/>
     [LoggerMessage(

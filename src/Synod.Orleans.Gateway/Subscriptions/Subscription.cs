@@ -8,7 +8,10 @@ namespace Synod.Orleans;
 /// <summary>The application's grains that a subscription calls.</summary>
 /// <param name="Interface">Their interface.</param>
 /// <param name="Find">Returns the grain with a key.</param>
-internal sealed record SubscriberGrains(Type Interface, Func<IGrainFactory, string, ISynodSubscriber> Find);
+internal sealed record SubscriberGrains(Type Interface, Func<IGrainFactory, string, ISynodSubscriber> Find)
+{
+    public bool TakesBatches { get; } = Interface.IsAssignableTo(typeof(ISynodBatchSubscriber));
+}
 
 /// <summary>A subscription as one silo has it: its definition, and the status that the silo has last read.</summary>
 /// <param name="ledgers">The name of its ledger, or the pattern of its ledgers.</param>
@@ -34,6 +37,12 @@ internal abstract class Subscription(string ledgers, SubscriberGrains subscriber
     /// <summary>Calls its grain, which starts the delivery if need be.</summary>
     /// <param name="hasGrown">True if its ledger may have new entries.</param>
     public abstract Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown);
+
+    public abstract bool Covers(LedgerName ledger);
+
+    /// <summary>Has its grain take the position in a ledger back to the last common event; false if the ledger has not lost it.</summary>
+    /// <param name="ledger">A ledger that it <see cref="Covers"/>.</param>
+    public abstract Task<bool> ResumeAsync(IGrainFactory grains, LedgerName ledger);
 
     /// <summary>The keys that the options give an event.</summary>
     public IEnumerable<string> KeysOf(LedgerEvent happened) => (options.Keys?.Invoke(happened) ?? AccountsOf(happened.Data)).Distinct();
@@ -74,4 +83,9 @@ internal sealed class LedgerSubscription : Subscription
 
     public override Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown) =>
         grains.GetGrain<ISubscriptionGrain>(Key).WakeAsync(hasGrown);
+
+    public override bool Covers(LedgerName ledger) => ledger == Ledger;
+
+    public override Task<bool> ResumeAsync(IGrainFactory grains, LedgerName ledger) =>
+        grains.GetGrain<ISubscriptionGrain>(Key).ResumeAsync();
 }

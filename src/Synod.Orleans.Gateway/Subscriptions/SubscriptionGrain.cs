@@ -24,14 +24,16 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
     private readonly LedgerSubscription _subscription;
     private readonly SharedKeys _sharedKeys;
     private readonly SubscriptionPace _pace;
-    private readonly SynodClient _client;
+    private readonly LedgerEvents _events;
+    private readonly LagClock _lag = new();
     private readonly ILogger _log;
     private readonly IPersistentState<SubscriptionPosition> _position;
     private readonly DeliveryPass _pass;
     private readonly CancellationTokenSource _stop;
 
     private Task? _loop;
-    private SubscriptionStatus _status = new();
+    private bool _isResting;
+    private DeliveryFailure? _failure;
     private long _grownAt = Stopwatch.GetTimestamp();
     private long? _savedAt;
     private bool _hasGrownDuringRead;
@@ -49,7 +51,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
             ?? throw new InvalidOperationException($"This silo does not have the subscription '{key}'.");
         _sharedKeys = services.GetRequiredService<SharedKeys>();
         _pace = services.GetRequiredService<SubscriptionPace>();
-        _client = (SynodClient)services.GetRequiredService<ISynodClient>();
+        var client = (SynodClient)services.GetRequiredService<ISynodClient>();
+        _events = new LedgerEvents(client, _subscription.Ledger, _subscription.Options.Query);
         _log = services.GetRequiredService<ILogger<SubscriptionGrain>>();
         _position = services.GetRequiredService<IPersistentStateFactory>()
             .Create<SubscriptionPosition>(context, new PersistentStateAttribute("synodposition", _subscription.Options.StorageName));
@@ -88,17 +91,36 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
             _hasGrownDuringRead = true;
         }
 
-        if (_loop is null || (hasGrown && _status.IsResting))
+        if (_loop is null || (hasGrown && _isResting))
         {
-            _status = new SubscriptionStatus();
+            _isResting = false;
             _loop = RunAsync(_stop.Token);
         }
 
         // The caller needs no key, and a cause may name accounts and transactions. So it stays on this silo.
-        _subscription.Cause = _status.Problem;
-        return Task.FromResult(_status.Problem is null
-            ? _status
-            : _status with { Problem = $"It fails on the silo {RuntimeIdentity}, whose log and health check say why." });
+        _subscription.Cause = _failure?.Problem;
+        var problem = _failure is null ? null : $"It fails on the silo {RuntimeIdentity}, whose log and health check say why.";
+        var ledger = new LedgerDelivery(_subscription.Ledger, _failure?.State ?? DeliveryState.Behind, _lag.Lag);
+        return Task.FromResult(new SubscriptionStatus(_isResting, problem, _failure?.IsPassing ?? false).With([ledger]));
+    }
+
+    public async Task<bool> ResumeAsync()
+    {
+        if (await _events.FindCommonCursorAsync(_cursor, _stop.Token) is not { } common)
+        {
+            return false;
+        }
+
+        // The next activation begins at the saved cursor.
+        DeactivateOnIdle();
+        await _stop.CancelAsync();
+        if (_loop is not null)
+        {
+            await _loop;
+        }
+
+        await SaveAsync(common);
+        return true;
     }
 
     public Task<bool> ConfirmAsync(DeliveryPass pass) => Task.FromResult(_pass.IsSameAs(pass));
@@ -109,8 +131,8 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
         RequestContext.Clear();
         Activity.Current = null;
         var failures = 0;
-        var failedAt = (Cursor: "", CallsLeft: default(int?));
-        while (!_status.IsResting && !stop.IsCancellationRequested)
+        var failedAt = (Cursor: "", EventsLeft: default(int?));
+        while (!_isResting && !stop.IsCancellationRequested)
         {
             try
             {
@@ -128,7 +150,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
                 Report(e);
 
                 // The wait grows while nothing is delivered. Many applications create their ledger just after they have started.
-                var at = (_cursor, _delivery?.CallsLeft);
+                var at = (_cursor, _delivery?.EventsLeft);
                 failures = at == failedAt && !IsMissingLedger(e) ? failures + 1 : 1;
                 failedAt = at;
                 var delay = _pace.Retries.DelayAfter(failures, TimeSpan.Zero, Random.Shared.NextDouble());
@@ -146,11 +168,17 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
         var isIdle = _delivery is null && Stopwatch.GetElapsedTime(_grownAt) >= _pace.RestAfter;
         if (_delivery is null)
         {
-            // A new subscription does not wait: until "now" is saved as a cursor, a crash would lose events.
-            var waits = !isIdle && _position.State.Cursor is not null && _status.Problem is null;
+            // A new subscription does not wait: until "now" is saved as a cursor, a crash would lose events. Nor does one that lags,
+            // since only an empty page shows that it has caught up.
+            var waits = !isIdle && _position.State.Cursor is not null && _failure is null && _lag.Lag < SubscriptionStatus.MinLag;
+            if (waits)
+            {
+                _lag.Stop();
+            }
+
             _hasGrownDuringRead = false;
-            var read = await _client.WatchPagesAsync(_subscription.Ledger, _cursor, _subscription.Options.Query, waits, stop)
-                .FirstAsync(stop);
+            var read = await _events.ReadPageAsync(_cursor, waits, stop);
+            _lag.Begin(read);
             _delivery = new PageDelivery(_subscription.Subscribers, read, _subscription.KeysOf);
             if (!_hasCheckedKeys && read.Events is [var first, ..])
             {
@@ -171,8 +199,10 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
 
         _cursor = page.Next;
         _delivery = null;
+        _failure = null;
+        _lag.End(page);
         _subscription.Progress.Reach(_cursor);
-        _status = new SubscriptionStatus(IsResting: mayRest && !_hasGrownDuringRead);
+        _isResting = mayRest && !_hasGrownDuringRead;
     }
 
     private async Task SaveAsync(string cursor)
@@ -208,13 +238,14 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
             _subscription.Progress.Fail(failure.Cause);
         }
 
-        if (failure.Problem != _status.Problem)
+        if (failure.Problem != _failure?.Problem)
         {
             var level = IsMissingLedger(e) ? LogLevel.Information : failure.Level;
             LogFailure(_log, level, _subscription.Key, failure.Problem, e, _subscription.Ledger);
         }
 
-        _status = new SubscriptionStatus(IsResting: false, failure.Problem, failure.IsPassing);
+        _failure = failure;
+        _lag.Start();
     }
 
     private static bool IsMissingLedger(Exception e) => e is SynodProblemException { Problem.Code: ProblemCodes.LedgerNotFound };

@@ -9,18 +9,12 @@ namespace Synod.Orleans;
 /// grain therefore comes back after the end of its silo, without reminders.
 /// </summary>
 internal sealed partial class SubscriptionWaker(
-    IEnumerable<Subscription> subscriptions, SubscriptionPace pace, IGrainFactory grains, SharedKeys sharedKeys,
-    ILogger<SubscriptionWaker> log) : BackgroundService
+    IEnumerable<Subscription> subscriptions, SubscriptionPace pace, IGrainFactory grains, ILogger<SubscriptionWaker> log)
+    : BackgroundService
 {
     private static readonly SubscriptionStatus Resting = new(IsResting: true);
 
     private bool _hasFailed;
-
-    public override Task StartAsync(CancellationToken cancellationToken)
-    {
-        sharedKeys.CheckDefaults();
-        return base.StartAsync(cancellationToken);
-    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

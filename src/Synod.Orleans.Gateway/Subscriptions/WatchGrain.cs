@@ -9,6 +9,7 @@ using Orleans.Metadata;
 using Orleans.Placement;
 using Synod.Client;
 using Synod.Grains;
+using Synod.Ledger;
 
 namespace Synod.Orleans;
 
@@ -62,6 +63,30 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
         return Task.FromResult(_statuses.Where(one => !one.Value.IsResting).ToDictionary());
     }
 
+    public Task<Dictionary<string, SubscriptionStatus>> ListAsync()
+    {
+        _loop ??= RunAsync(_stop.Token);
+        return Task.FromResult(_statuses.ToDictionary());
+    }
+
+    public async Task<string[]> ResumeAsync(LedgerName ledger)
+    {
+        var resumed = new List<string>();
+        foreach (var subscription in _subscriptions.Where(one => one.Covers(ledger)))
+        {
+            if (await subscription.ResumeAsync(GrainFactory, ledger))
+            {
+                LogResumed(_log, subscription.Key, ledger);
+                resumed.Add(subscription.Key);
+
+                // So that the next list no longer shows the ledger as lost.
+                await TryWakeAsync(subscription, hasGrown: true, _stop.Token);
+            }
+        }
+
+        return [.. resumed];
+    }
+
     private async Task RunAsync(CancellationToken stop)
     {
         // The loop outlives the call that starts it.
@@ -107,7 +132,13 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
     {
         try
         {
-            _statuses[subscription.Key] = await subscription.WakeAsync(GrainFactory, hasGrown);
+            var status = await subscription.WakeAsync(GrainFactory, hasGrown);
+            if (status.Late is { } late && _statuses[subscription.Key].Lag < SubscriptionStatus.WarningLag)
+            {
+                LogLate(_log, subscription.Key, (long)late.Lag.TotalSeconds, late.Ledger);
+            }
+
+            _statuses[subscription.Key] = status;
             return true;
         }
         catch (Exception e)
@@ -126,6 +157,17 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
     /// <seealso href="docs/operate/runbooks.md#a-subscription-or-an-event-handler-fails"/>
     [LoggerMessage(EventId = 2515, Level = LogLevel.Warning, Message = "The subscription '{Subscription}' delivers nothing. {Problem}")]
     private static partial void LogSilent(ILogger log, string subscription, string problem);
+
+    /// <seealso href="docs/operate/runbooks.md#a-subscription-is-behind"/>
+    [LoggerMessage(
+        EventId = 2518, Level = LogLevel.Warning,
+        Message = "The subscription '{Subscription}' is {Seconds} seconds behind the ledger '{Ledger}'.")]
+    private static partial void LogLate(ILogger log, string subscription, long seconds, LedgerName ledger);
+
+    [LoggerMessage(
+        EventId = 2519, Level = LogLevel.Information,
+        Message = "The subscription '{Subscription}' has gone back to the last common event of '{Ledger}', as an operator asked.")]
+    private static partial void LogResumed(ILogger log, string subscription, LedgerName ledger);
 
     /// <summary>Names this silo's grain in its manifest, for the <see cref="SubscriptionMonitor"/> of every silo.</summary>
     internal sealed class Publisher(IEnumerable<Subscription> subscriptions) : IGrainPropertiesProvider

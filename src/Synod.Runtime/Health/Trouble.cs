@@ -66,6 +66,9 @@ public enum BackgroundWork
 
     /// <summary>Delivering events to the grains of an application.</summary>
     Subscriptions,
+
+    /// <summary>Keeping up with the events that are due for those grains.</summary>
+    Backlog,
 }
 
 /// <summary>A health warning: a background task is failing now.</summary>

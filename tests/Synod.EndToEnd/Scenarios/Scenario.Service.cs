@@ -22,6 +22,14 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_service_without_grains_has_no_subscriptions() => RunAsync(Feature.Status, async bank =>
+    {
+        await bank.GetAsync("/v1/subscriptions").Is(200, "subscriptions=[]");
+        await bank.PostAsync($"/v1/subscriptions/resume?ledger={bank.Name}").Is(200, "resumed=[]");
+        await bank.PostAsync("/v1/subscriptions/resume").IsMalformed("query.ledger");
+    });
+
+    [ContractFact]
     public Task The_format_is_raised_on_request() => RunAsync(Feature.Status, async bank =>
     {
         await bank.PostAsync("/v1/format/raise?to=11").IsMalformed("query");

@@ -67,6 +67,7 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
             nameof(IPrefixSubscriptionGrain) => grains.GetGrain<IPrefixSubscriptionGrain>("bank*:IClerk"),
             nameof(IWatchGrain) => grains.GetGrain<IWatchGrain>(WatchGrain.KeyOf(Services.GetServices<Subscription>())),
             nameof(IClerk) or nameof(ISynodSubscriber) => grains.GetGrain<IClerk>("bank/till"),
+            nameof(ISynodBatchSubscriber) => grains.GetGrain<IBatchWatcher>("bank/till"),
             _ => grains.GetGrain(contract, 0),
         };
         return WaysIn.OfGrain(contract, grain);

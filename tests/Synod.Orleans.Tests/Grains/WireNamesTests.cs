@@ -93,7 +93,8 @@ public class WireNamesTests
             yield return $"alias {alias} #{value.Position}: {NameOf(value.ParameterType)}";
         }
 
-        foreach (var member in type.GetMembers(Declared))
+        // An interface's default for an inherited method is no call of its own.
+        foreach (var member in type.GetMembers(Declared).Where(member => member is not MethodInfo { IsPrivate: true }))
         {
             if (member is MethodInfo method && type.IsInterface)
             {

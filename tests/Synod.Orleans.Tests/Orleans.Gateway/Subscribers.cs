@@ -17,6 +17,20 @@ public sealed class WatcherGrain : Grain, IWatcher
         ServiceProvider.GetRequiredService<Subscribers>().Receive(this.GetPrimaryKeyString(), happened);
 }
 
+public interface IBatchWatcher : ISynodBatchSubscriber;
+
+/// <summary>A second interface of the same grains.</summary>
+public interface IBatchAuditor : ISynodBatchSubscriber;
+
+/// <summary>The interface of the same grains in a deployment from before they took batches.</summary>
+public interface IGrowingWatcher : ISynodSubscriber;
+
+public sealed class BatchWatcherGrain : Grain, IBatchWatcher, IBatchAuditor, IGrowingWatcher
+{
+    public Task OnEventsAsync(IReadOnlyList<LedgerEvent> events) =>
+        ServiceProvider.GetRequiredService<Subscribers>().ReceiveAsync(this.GetPrimaryKeyString(), events);
+}
+
 /// <summary>The application around a subscription: what its grains have received, and its grain storage.</summary>
 internal sealed class Subscribers : IGrainStorage
 {
@@ -24,6 +38,12 @@ internal sealed class Subscribers : IGrainStorage
 
     /// <summary>Each call that a grain has accepted, with the names in its request context.</summary>
     public ConcurrentQueue<(string Key, string Subject, string[] Context)> Calls { get; } = [];
+
+    /// <summary>Each batch that a grain has accepted.</summary>
+    public ConcurrentQueue<(string Key, IReadOnlyList<LedgerEvent> Events)> Batches { get; } = [];
+
+    /// <summary>Runs in the grain before it accepts a batch.</summary>
+    public Func<string, IReadOnlyList<LedgerEvent>, Task> BeforeBatch { get; set; } = (_, _) => Task.CompletedTask;
 
     /// <summary>The silo that has last called a grain.</summary>
     public SiloAddress? Sender { get; private set; }
@@ -99,6 +119,15 @@ internal sealed class Subscribers : IGrainStorage
         Calls.Enqueue((key, happened.Subject, [.. RequestContext.Keys]));
         return Task.CompletedTask;
     }
+
+    public async Task ReceiveAsync(string key, IReadOnlyList<LedgerEvent> events)
+    {
+        await BeforeBatch(key, events);
+        Batches.Enqueue((key, events));
+    }
+
+    /// <summary>The events that a grain has accepted in batches.</summary>
+    public LedgerEvent[] EventsOf(string key) => [.. Batches.Where(batch => batch.Key == key).SelectMany(batch => batch.Events)];
 
     public Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {

@@ -197,9 +197,4 @@ public sealed class PrefixSubscriptionTests
         Assert.Throws<FormatException>(() => SubscriberKey.Parse("wallets:ada/1"));
         Assert.Throws<ArgumentException>(() => SubscriberKey.Of(default, "till"));
     }
-
-    private sealed class AnHourAgo : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(-1);
-    }
 }

@@ -90,3 +90,9 @@ internal sealed class TenantCluster : IAsyncDisposable
         Log.Dispose();
     }
 }
+
+/// <summary>The clock of a silo whose events are an hour old.</summary>
+internal sealed class AnHourAgo : TimeProvider
+{
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(-1);
+}

@@ -18,6 +18,8 @@ internal sealed record FeedContext(
 /// <remarks>It runs on the scheduler of its grain, and one step at a time.</remarks>
 internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
 {
+    private readonly LedgerEvents _events = new(context.Client, ledger, context.Subscription.Options.Query);
+
     // By shard.
     private readonly Dictionary<int, HeadSummary> _listed = [];
 
@@ -30,13 +32,18 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
     // Null between passes.
     private Pass? _pass;
 
+    // True if the stored position was taken back, perhaps during a step.
+    private bool _mustReload;
+
     public LedgerName Ledger => ledger;
+
+    public LagClock Clock { get; } = new();
 
     /// <summary>True if the ledger is purged. The next step then clears its position.</summary>
     public bool IsPurged { get; private set; }
 
     /// <summary>False if all events of the listed heights are delivered, or the position of a purged ledger is cleared.</summary>
-    public bool HasWork => _hasNews || _pass is not null;
+    public bool HasWork => _hasNews || _mustReload || _pass is not null;
 
     /// <summary>Where the delivery of a ledger without a position begins.</summary>
     public static async Task<string> FindFirstCursorAsync(
@@ -70,12 +77,23 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
         _hasNews = true;
     }
 
+    /// <summary>Makes the next step begin at the stored position.</summary>
+    public void Reload() => _mustReload = true;
+
     /// <summary>Frees the page that has failed. The next step reads it again, and repeats the calls that had succeeded.</summary>
     public void DropPage() => _pass?.Page = null;
 
     /// <summary>Delivers a page. A failed step must be repeated, and goes on at the call that has failed.</summary>
     public async Task StepAsync(CancellationToken stop)
     {
+        if (_mustReload)
+        {
+            _mustReload = false;
+            _hasNews = true;
+            _stored = null;
+            _pass = null;
+        }
+
         try
         {
             _stored ??= await context.Storage.ReadPositionAsync(ledger, stop);
@@ -122,7 +140,8 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
     {
         if (pass.Page is null)
         {
-            var page = await ((IEventPages)context.Client).ReadEventsAsync(ledger, pass.Cursor, context.Subscription.Options.Query, stop);
+            var page = await _events.ReadPageAsync(pass.Cursor, waits: false, stop);
+            Clock.Begin(page);
 
             // An empty page may have more behind it. Only one that does not move the cursor is the end.
             if (page.Next == pass.Cursor)
@@ -144,6 +163,7 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
 
         await pass.Page.DeliverAsync(context.Grains, context.DeliveryPass, stop);
         pass.Cursor = pass.Page.Page.Next;
+        Clock.End(pass.Page.Page);
         pass.Page = null;
     }
 
@@ -158,7 +178,7 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
         _hasNews = false;
 
         // A strong read. A deposed leader could otherwise end the pass before the listed heights, since reads of events are local.
-        var heads = (await context.Client.ReadLedgerAsync(ledger, stop)).Heads;
+        var heads = (await _events.ReadLedgerAsync(stop)).Heads;
         cursor ??= await FindFirstCursorAsync(context.Client, ledger, context.Subscription.Options.Query, context.SkipsUntil, stop);
         return new Pass(heads) { Cursor = cursor };
     }

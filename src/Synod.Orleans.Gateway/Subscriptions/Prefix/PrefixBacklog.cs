@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using Orleans.Storage;
 using Synod.Client;
+using Synod.Grains;
 using Synod.Ledger;
 
 namespace Synod.Orleans;
@@ -37,6 +38,13 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
     /// <summary>The ledgers whose last step has failed.</summary>
     public IEnumerable<(LedgerName Ledger, DeliveryFailure Failure)> Failures => _failing.Select(one => (one.Key, one.Value.Failure));
 
+    /// <summary>The state and the lag of each ledger that is <see cref="Behind"/>.</summary>
+    public IEnumerable<LedgerDelivery> Deliveries =>
+        _behind.Select(ledger => new LedgerDelivery(ledger, StateOf(ledger), _feeds[ledger].Clock.Lag));
+
+    /// <summary>The state of a ledger, if it has undelivered events.</summary>
+    public DeliveryState StateOf(LedgerName ledger) => _failing.GetValueOrDefault(ledger)?.Failure.State ?? DeliveryState.Behind;
+
     /// <summary>Queues the ledgers of the subscription whose heights have changed.</summary>
     public void Note(IEnumerable<HeadSummary> heads)
     {
@@ -56,8 +64,21 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
     {
         if (_behind.Add(ledger))
         {
-            _ready.Writer.TryWrite(FeedOf(ledger));
+            Queue(FeedOf(ledger));
         }
+    }
+
+    /// <summary>Delivers a ledger from its stored position, which was taken back. It ends the pause after a failure.</summary>
+    public void Resume(LedgerName ledger)
+    {
+        var feed = FeedOf(ledger);
+        feed.Reload();
+        if (_failing.Remove(ledger, out var failing) && failing.Pause is not null)
+        {
+            Queue(feed);
+        }
+
+        Add(ledger);
     }
 
     /// <summary>Has the position of a purged ledger cleared. Its undelivered events are gone.</summary>
@@ -95,6 +116,12 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
         return feed;
     }
 
+    private void Queue(LedgerFeed feed)
+    {
+        feed.Clock.Start();
+        _ready.Writer.TryWrite(feed);
+    }
+
     private async Task WorkAsync(Channel<LedgerFeed> queue, CancellationToken stop)
     {
         while (true)
@@ -123,10 +150,11 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
         if (feed.HasWork)
         {
             // At the end of the queue, so that a long history holds up no other ledger.
-            _ready.Writer.TryWrite(feed);
+            Queue(feed);
             return;
         }
 
+        feed.Clock.Stop();
         _behind.Remove(feed.Ledger);
         if (feed.IsPurged)
         {
@@ -136,6 +164,7 @@ internal sealed partial class PrefixBacklog(FeedContext context, SubscriptionPac
 
     private void Pause(LedgerFeed feed, Exception e, long pollsAtStart)
     {
+        feed.Clock.Start();
         var failure = DeliveryFailure.Count(context.Subscription, e);
         if (failure.IsLostCall || e is InconsistentStateException)
         {

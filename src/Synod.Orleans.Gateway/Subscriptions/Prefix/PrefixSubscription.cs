@@ -19,11 +19,15 @@ internal sealed class PrefixSubscription(string prefix, SubscriberGrains subscri
 
     public FailureMailbox Failures { get; } = new();
 
-    public bool Covers(LedgerName ledger) => ledger != LedgerName.Directory && ledger.Value.StartsWith(prefix, StringComparison.Ordinal);
+    public override bool Covers(LedgerName ledger) =>
+        ledger != LedgerName.Directory && ledger.Value.StartsWith(prefix, StringComparison.Ordinal);
 
     // Its grain reads the heads itself.
     public override Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown) =>
         grains.GetGrain<IPrefixSubscriptionGrain>(Key).KeepAsync();
+
+    public override Task<bool> ResumeAsync(IGrainFactory grains, LedgerName ledger) =>
+        grains.GetGrain<IPrefixSubscriptionGrain>(Key).ResumeAsync(ledger);
 
     Exception? IManyLedgersProgress.PollFailure() => Failures.Poll();
 

@@ -7,6 +7,7 @@ using Orleans.Placement;
 using Orleans.Storage;
 using Synod.Client;
 using Synod.Grains;
+using Synod.Ledger;
 
 namespace Synod.Orleans;
 
@@ -66,7 +67,26 @@ internal abstract partial class PrefixSubscriptionGrain : Grain, IPrefixSubscrip
     public Task<SubscriptionStatus> KeepAsync()
     {
         _loop ??= RunAsync(_stop.Token);
-        return Task.FromResult(UpdateStatus());
+        return Task.FromResult(UpdateStatus().With(_backlog?.Deliveries ?? []));
+    }
+
+    public async Task<bool> ResumeAsync(LedgerName ledger)
+    {
+        var backlog = _backlog ?? throw new InvalidOperationException($"The subscription '{_subscription.Key}' is starting.");
+        var stored = await _storage.ReadPositionAsync(ledger, _stop.Token);
+        var events = new LedgerEvents(_client, ledger, _subscription.Options.Query);
+        if (stored.State.Cursor is { } cursor && await events.FindCommonCursorAsync(cursor, _stop.Token) is { } common)
+        {
+            await stored.SaveAsync(new LedgerPosition { Cursor = common }, _stop.Token);
+        }
+        else if (backlog.StateOf(ledger) != DeliveryState.HistoryLost)
+        {
+            return false;
+        }
+
+        // Also if only the feed's cursor is lost, which may be ahead of the stored one.
+        backlog.Resume(ledger);
+        return true;
     }
 
     public Task<bool> ConfirmAsync(DeliveryPass pass) => Task.FromResult(_pass.IsSameAs(pass));

@@ -22,10 +22,11 @@ internal static class ModelSchemas
             return false;
         }
 
-        // The client sets it for its event handlers. The API never sends it.
+        // The client and the subscriptions set these for their handlers. The API never sends them.
         if (model == typeof(Client.LedgerEvent))
         {
             generated.Remove("previousCursor");
+            generated.Remove("history");
         }
 
         schema.Description = ModelComments.Of(model);

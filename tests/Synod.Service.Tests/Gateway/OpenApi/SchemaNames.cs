@@ -31,6 +31,7 @@ internal static class SchemaNames
         [typeof(StatedBalancePage)] = "StatedBalances",
         [typeof(StatementItem)] = "StatementLine",
         [typeof(StatementSlice)] = "Statement",
+        [typeof(SubscriptionList)] = "Subscriptions",
         [typeof(TransactionPage)] = "TransactionList",
         [typeof(TransferSide)] = "Side",
         [typeof(WebhookList)] = "Webhooks",
