@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Options;
+using Synod.Client;
 using Synod.HostedApp;
 using Synod.Orleans;
 
@@ -30,8 +31,16 @@ static void ConfigureBuilder(WebApplicationBuilder builder)
         case "slow-start":
             builder.Services.AddHostedService<StartsOnInput>();
             break;
+        case "inbox-Single":
+            builder.UseOrleans(silo => silo.AddSynodSubscriptions<ISingleInbox>("tenant-", ToOneInbox()));
+            break;
+        case "inbox-Batches":
+            builder.UseOrleans(silo => silo.AddSynodSubscriptions<IBatchInbox>("tenant-", ToOneInbox()));
+            break;
     }
 }
+
+static SynodSubscriptionOptions ToOneInbox() => new() { Query = new() { Types = [EventType.Posted] }, Keys = _ => ["inbox"] };
 
 static void ConfigureApp(WebApplication app)
 {

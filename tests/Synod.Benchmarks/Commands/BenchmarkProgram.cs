@@ -17,7 +17,7 @@ internal static class BenchmarkProgram
             ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(), VersusCommand.Build(),
             CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(),
             TenantsCommand.Build(), LapsesCommand.Build(), DeploymentsCommand.Build(), MidnightCommand.Build(), NeighboursCommand.Build(),
-            OverloadCommand.Build(), TablesCommand.Build(),
+            OverloadCommand.Build(), TablesCommand.Build(), CatchUpBench.BuildCommand(),
         };
         try
         {

@@ -12,6 +12,9 @@ internal static class ChildProgram
     /// <summary>The same for the application of <c>overload</c>.</summary>
     public static string OverloadApp => PathOf("tests/Synod.OverloadApp", "Synod.OverloadApp.dll");
 
+    /// <summary>The same for the application of <c>catch-up</c>.</summary>
+    public static string HostedApp => PathOf("tests/Synod.HostedApp", "Synod.HostedApp.dll");
+
     /// <param name="read">Gets every line that it prints.</param>
     public static ServerProcess Start(string program, IEnumerable<string> arguments, Action<string>? read = null) =>
         ServerProcess.Start(ServerProcess.Through([], Path.GetFullPath(program), arguments), read);
