@@ -53,6 +53,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<SiloShards>();
         silo.Services.AddSingleton<SiloReadiness>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, OrleansCheck>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SiloAdmission>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, ShardStages>();
         silo.Services.AddSingleton<SiloHeartbeats>();

@@ -119,6 +119,7 @@ internal sealed class ApplicationHost : ISiloHosts
 
         var isTraced = host.AddServices(builder, SiloLog.ServiceName);
         builder.Services.AddSingleton(host.GatewayOptions).AddSingleton<IGatewayAdditions, ServiceRoutes>();
+        builder.Services.AddSingleton<IStartupFilter, PublicAddress>();
         builder.UseOrleans(silo =>
         {
             silo.AddSynod(options, kind, host.Access, host.Certificate).AddSynodClient();

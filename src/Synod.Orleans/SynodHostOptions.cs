@@ -11,4 +11,10 @@ public sealed class SynodHostOptions
     /// a key. Those grains may use the whole ledger. Turn it off only if they authorize their callers themselves.
     /// </summary>
     public bool RequireApiKeyForGrains { get; set; } = true;
+
+    /// <summary>
+    /// True if <c>SynodHost</c> is to leave each request's scheme and host as they arrive, as an application with several host names needs.
+    /// By default, requests get those of <c>--public-url</c> if that is given.
+    /// </summary>
+    public bool KeepRequestHost { get; set; }
 }

@@ -24,8 +24,19 @@ internal enum CallRule
 /// <summary>Finds the rule of a call. The calling silo and the called one must come to the same result.</summary>
 internal sealed class CallRules(IOptions<GrainAccessOptions> access, IOptions<DedicatedSiloOptions> silo)
 {
+    /// <summary>The internal interface through which Orleans cancels a call.</summary>
+    public const string CancellationName = "Orleans.Runtime.IGrainCallCancellationExtension";
+
+    // Both interfaces are internal to Orleans. A timer's tick passes the incoming filters, but no outgoing one. Its request cannot be
+    // serialized, so no client can send one.
+    private static readonly Type? Timer = typeof(global::Orleans.Runtime.Silo).Assembly.GetType("Orleans.Runtime.IGrainTimerInvoker");
+    private static readonly Type? Cancellation = typeof(IManagementGrain).Assembly.GetType(CancellationName);
+
     private readonly bool _knowsCallers = access.Value.KnowsCallers;
     private readonly bool _guardsManagement = access.Value.KnowsCallers || silo.Value.IsDedicated;
+
+    /// <summary>False if this version of Orleans has other names for the calls of timers and cancellations.</summary>
+    public static bool KnowsOrleansCalls => Timer is not null && Cancellation is not null;
 
     /// <summary>True if the grain type is one of Synod's.</summary>
     public static bool IsOfSynod(GrainType type) => type.AsSpan().StartsWith("synod."u8);
@@ -40,13 +51,6 @@ internal sealed class CallRules(IOptions<GrainAccessOptions> access, IOptions<De
 
         return called.Assembly == typeof(ILedgerGrain).Assembly ? OfContract(called) : OfForeign(called, call.TargetId);
     }
-
-    // A tick passes the incoming filters, but no outgoing one. Its request cannot be serialized, so no client can send one.
-    private static bool IsTimer(Type called) =>
-        called.Name == "IGrainTimerInvoker" && called.Assembly == typeof(global::Orleans.Runtime.Silo).Assembly;
-
-    private static bool IsCancellation(Type called) =>
-        called.Name == "IGrainCallCancellationExtension" && called.Assembly == typeof(IManagementGrain).Assembly;
 
     private CallRule OfContract(Type called)
     {
@@ -72,7 +76,7 @@ internal sealed class CallRules(IOptions<GrainAccessOptions> access, IOptions<De
 
     private CallRule OfForeign(Type called, GrainId target)
     {
-        if (target.IsClient() || (target.IsSystemTarget() && !target.Type.IsGrainService()) || IsTimer(called))
+        if (target.IsClient() || (target.IsSystemTarget() && !target.Type.IsGrainService()) || called == Timer)
         {
             return CallRule.Unchecked;
         }
@@ -80,7 +84,7 @@ internal sealed class CallRules(IOptions<GrainAccessOptions> access, IOptions<De
         // Orleans' extensions can deactivate or move any grain. A caller of IApiGrain cancels its own calls without a key in the context.
         if (IsOfSynod(target.Type))
         {
-            return IsCancellation(called) || !_guardsManagement ? CallRule.Unchecked : CallRule.Ledger;
+            return called == Cancellation || !_guardsManagement ? CallRule.Unchecked : CallRule.Ledger;
         }
 
         if (called.IsAssignableFrom(typeof(IManagementGrain)))

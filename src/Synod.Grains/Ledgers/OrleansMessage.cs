@@ -10,12 +10,14 @@ namespace Synod.Grains;
 internal static class OrleansMessage
 {
     private const BindingFlags AnyInstance = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-    private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
 
     private static readonly Type? Context = typeof(IClientBuilder).Assembly.GetType("Orleans.Runtime.GrainMethodInvoker");
     private static readonly FieldInfo? Message = Context?.GetField("message", AnyInstance);
     private static readonly PropertyInfo? TimeToLive = Message?.FieldType.GetProperty("TimeToLive", AnyInstance);
     private static readonly PropertyInfo? Id = Message?.FieldType.GetProperty("Id", AnyInstance);
+
+    /// <summary>False if this version of Orleans lacks one of the members.</summary>
+    public static bool IsReadable => TimeToLive is not null && Id is not null;
 
     /// <summary>The time until the caller's response timeout; null if the message does not expire.</summary>
     public static TimeSpan? FindTimeLeft(IIncomingGrainCallContext context) => Read(context, TimeToLive) as TimeSpan?;
@@ -28,7 +30,7 @@ internal static class OrleansMessage
     /// If this call is Orleans' request to cancel another call, returns the id of that other call. Otherwise returns null.
     /// </summary>
     public static CallId? FindCancelled(IIncomingGrainCallContext context) =>
-        context.InterfaceMethod.DeclaringType?.FullName == Cancellation && context.Request.GetArgumentCount() >= 2
+        context.InterfaceMethod.DeclaringType?.FullName == CallRules.CancellationName && context.Request.GetArgumentCount() >= 2
         && context.Request.GetArgument(0) is GrainId sender && context.Request.GetArgument(1) is { } number
             ? new CallId(sender, number)
             : null;
