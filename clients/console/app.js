@@ -133,7 +133,7 @@ async function route(caller, all, signal, handed) {
     return draw(header(caller, all, null), await ledgers(caller, all, name, { open, signal }));
   }
 
-  const rights = { ...rightsOf(caller, name), ...ledger.state && { writes: false, administers: false } };
+  const rights = { ...rightsOf(caller, name), ...ledger.state && { manages: false, writes: false, administers: false } };
   if (partsOfAddress().length === 3 && !rights.readsAll) {
     replaceAddress(rights.prefixes.length > 0
       ? withQuery(path(name, 'accounts'), { prefix: rights.prefixes[0] })

@@ -12,9 +12,10 @@ export function rightsOf(caller, ledger) {
   /** @param {string[]} rights */
   const has = (...rights) => given.some(([, , right, accounts]) => rights.includes(right) && accounts === undefined);
   const some = given.filter(([, , right, accounts]) => right === 'read' && accounts !== undefined).map(([, , , accounts]) => accounts);
-  const readsAll = has('read', 'follow', 'write', 'administer');
+  const readsAll = has('read', 'follow', 'manage', 'write', 'administer');
   return {
     readsAll,
+    manages: has('manage', 'write', 'administer'),
     writes: has('write', 'administer'),
     administers: has('administer'),
     passesOverdrafts: has('past-overdraft', 'administer'),

@@ -51,6 +51,7 @@ type Move = Api.Transfer & { asset: string; expiresAt?: string };
 /** The caller's permissions in a ledger. */
 interface Rights {
   readsAll: boolean;
+  manages: boolean;
   writes: boolean;
   administers: boolean;
   passesOverdrafts: boolean;

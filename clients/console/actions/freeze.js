@@ -21,15 +21,16 @@ const IN_PART = 'The account’s page lists the payments that are still schedule
 /**
  * @param {string} ledger
  * @param {Api.Account} account
+ * @param {boolean} mayVoid
  * @returns {Promise<Action>}
  */
-export async function freeze(ledger, account) {
+export async function freeze(ledger, account, mayVoid) {
   const [title, scheduled] = [`Freeze ${account.id}`, await readScheduled(ledger, account)];
   const { length } = scheduled.payments;
   return {
     title,
     fields: length === 0 ? undefined
-      : [h('p', EFFECT), warning(ledger, scheduled), checkbox(`Also void ${counted(length, 'scheduled payment')}`, 'void')],
+      : [h('p', EFFECT), warning(ledger, scheduled), mayVoid && checkbox(`Also void ${counted(length, 'scheduled payment')}`, 'void')],
     review(values) {
       const voids = values.has('void');
       return {

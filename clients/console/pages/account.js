@@ -76,10 +76,12 @@ function head(page, shown) {
       rights.writes && status !== 'closed' && [
         normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
         action(page, 'New transaction', made => newTransaction(ledger, shown, made), normalSide === 'credit' ? 'button' : 'button.primary'),
+      ],
+      rights.manages && status !== 'closed' && [
         action(page, 'Edit name', () => editName(ledger, shown)),
         action(page, 'Edit limits', () => editLimits(ledger, shown)),
         status === 'frozen' ? action(page, 'Unfreeze', () => unfreeze(ledger, shown))
-        : action(page, 'Freeze', () => freeze(ledger, shown)),
+        : action(page, 'Freeze', () => freeze(ledger, shown, rights.writes)),
       ],
       button('Prove the balance', onclick),
       rights.readsAll && h('a.button', { href: path(ledger, 'accounts', id, 'statement') }, 'Balance proof with history')),
@@ -107,7 +109,7 @@ function limits(page, shown) {
     ['Used', 'number', one => amount(one.used, asset)],
     ['Left', 'number', one => h('strong', amount(roomOf(one), asset))],
   ];
-  if (page.rights.writes && status !== 'closed') {
+  if (page.rights.manages && status !== 'closed') {
     columns.push(['This period', 'number controls',
       one => action(page, 'Adjust', () => adjustPeriod(page.ledger.name, shown, one), 'button.small')]);
   }

@@ -31,7 +31,7 @@ internal sealed class KeyCommands
         var name = Name();
         var may = new Option<string[]>("--may")
         {
-            Description = "A permission to grant: read, write, administer, past-overdraft, debit, credit, call or follow. "
+            Description = "A permission to grant: read, manage, write, administer, past-overdraft, debit, credit, call or follow. "
                 + "Limit it to one ledger as in shop/write, or to some accounts as in debit:sellers:*. Repeatable.",
             HelpName = "PERMISSION",
             Required = true,

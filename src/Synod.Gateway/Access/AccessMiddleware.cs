@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Configuration;
@@ -55,14 +56,29 @@ internal sealed class AccessMiddleware(
                 ProblemType.Starting, "The service has not loaded its API keys yet. Try again in a moment."));
         }
 
+        return JudgeAsync(httpContext, doc, mayLookUp: true);
+    }
+
+    /// <summary>The key or token of a request; null if it has none.</summary>
+    public static string? SentBy(HttpContext httpContext)
+    {
+        string? authorization = httpContext.Request.Headers.Authorization;
+        return authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) == true ? authorization[Scheme.Length..].Trim() : null;
+    }
+
+    /// <param name="mayLookUp">True to look an unknown key up in the store before it is refused.</param>
+    private Task JudgeAsync(HttpContext httpContext, OperationDoc? doc, bool mayLookUp)
+    {
         var login = httpContext.Features.Get<HostLogin>();
+        var sent = SentBy(httpContext);
         if (access.Keys is null && login is null)
         {
-            return AnswerWithoutKeysAsync(httpContext, doc);
+            return mayLookUp && LooksLikeKey(sent) && KeylessRequests.FindRefusal(httpContext, access) is not null
+                ? LookUpAsync(httpContext, doc, sent)
+                : AnswerWithoutKeysAsync(httpContext, doc);
         }
 
         // A key that is sent decides alone: a revoked one must not act with the permissions of the browser's user.
-        var sent = SentBy(httpContext);
         if (login is { IsSignedIn: true } && !IsKey(sent))
         {
             return AnswerUserAsync(httpContext, doc, login);
@@ -83,18 +99,30 @@ internal sealed class AccessMiddleware(
             return VerifyAsync(httpContext, doc, tokens, sent);
         }
 
+        if (mayLookUp && LooksLikeKey(sent))
+        {
+            return LookUpAsync(httpContext, doc, sent);
+        }
+
         // A refused key gets no challenge of the login, since a browser would repeat the request as its user.
         return login is null || IsKey(sent)
             ? Refuse(httpContext, NotAdmitted())
             : ChallengeAsync(httpContext, login, sent is null ? NotSignedIn : TokenNotAccepted);
     }
 
-    /// <summary>The key or token of a request; null if it has none.</summary>
-    public static string? SentBy(HttpContext httpContext)
+    private async Task LookUpAsync(HttpContext httpContext, OperationDoc? doc, string sent)
     {
-        string? authorization = httpContext.Request.Headers.Authorization;
-        return authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) == true ? authorization[Scheme.Length..].Trim() : null;
+        // The key may have become known since it was last looked for, so the request is judged again in any case.
+        if (access.MayBeNew(sent) && !await access.LookUpAsync(sent))
+        {
+            await Refuse(httpContext, new Problem(ProblemType.Starting, AccessControl.LookUpFailure));
+            return;
+        }
+
+        await JudgeAsync(httpContext, doc, mayLookUp: false);
     }
+
+    private static bool LooksLikeKey([NotNullWhen(true)] string? sent) => sent?.Contains('.', StringComparison.Ordinal) == false;
 
     private static bool IsRead(HttpRequest request) => HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
 

@@ -16,7 +16,7 @@ internal static class AccountEndpoints
             .Produces<AccountDetails>(201).Produces<AccountDetails>().Produces<ResultsBody>(207).Document(new()
             {
                 Id = "OpenAccounts",
-                Right = Right.Write,
+                Right = Right.Manage,
                 Tag = Tag,
                 Summary = "Opens one or more accounts",
                 Description = "For one object, the response is the account. For an array or NDJSON, it has a result for each item, in "
@@ -80,7 +80,7 @@ internal static class AccountEndpoints
         routes.MapPatch("/v1/ledgers/{ledger}/accounts/{id}", ChangeAsync).Produces<AccountDetails>().Document(new()
         {
             Id = "ChangeAccount",
-            Right = Right.Write,
+            Right = Right.Manage,
             Tag = Tag,
             Summary = "Changes an account's overdraft, status, debit limits or metadata",
             Body = ("AccountChangeRequest", () => AccountInput.Change),
@@ -114,6 +114,7 @@ internal static class AccountEndpoints
         var name = call.Path.Ledger(ledger);
         var submission = await call.ReadSubmissionAsync(new AccountReader());
         var accounts = submission.Commands;
+        ManagerRules.RequireForOpening(call.Caller, name, accounts);
         var results = accounts.Count == 0 ? [] : await call.SendAsync(new SubmitMany("open-accounts", name, accounts));
         if (submission.Shape != SubmissionShape.One)
         {
@@ -203,7 +204,8 @@ internal static class AccountEndpoints
         var name = call.Path.Ledger(ledger);
         var account = call.Path.Account(id);
         var command = await call.ReadObjectAsync((ref json, errors) => AccountInput.ReadChange(ref json, errors, account));
-        var result = await call.SendAsync(new SubmitOne("change-account", name, command));
+        var allowed = await ManagerRules.RequireForChangeAsync(call, name, command);
+        var result = await call.SendAsync(new SubmitOne("change-account", name, allowed));
         return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
             ? new ProblemAnswer(NotFoundProblems.Account(name, account))
             : Answers.Json(await call.ReadBackAsync(name, account, result));

@@ -13,6 +13,8 @@ internal sealed class GrainAccess(
     CallRules rules, DeliveryCheck deliveries, IOptions<GrainAccessOptions> options, GrainCallers? callers = null)
     : IIncomingGrainCallFilter
 {
+    private readonly KeyWaits _waits = new(ClusterPorts.SiloTime);
+
     /// <summary>Adds the filter ahead of the application's own, so that those see no key. A second call changes nothing.</summary>
     public static void AddTo(IServiceCollection services)
     {
@@ -49,9 +51,14 @@ internal sealed class GrainAccess(
             return context.Invoke();
         }
 
-        return rule == CallRule.Application
-            ? InvokeForAsync(pass is null ? AdmitToApplication(context, callers, sent) : pass.Caller, context)
-            : InvokeFor(AdmitToSynod(context, callers, sent, rule), context);
+        if (pass is not null)
+        {
+            return InvokeForAsync(pass.Caller, context);
+        }
+
+        return rule != CallRule.Silos && sent is string secret && callers.MayBeNew(secret) && _waits.Allow(context.TargetContext)
+            ? LookUpAndAdmitAsync(context, callers, secret, rule)
+            : Admit(context, callers, sent, rule);
     }
 
     private static Task InvokeFor(AuthorId author, IIncomingGrainCallContext context) =>
@@ -100,6 +107,27 @@ internal sealed class GrainAccess(
         {
             throw new UnavailableException(UnavailableReason.Overloaded, why);
         }
+    }
+
+    private Task Admit(IIncomingGrainCallContext context, GrainCallers callers, object? sent, CallRule rule) => rule == CallRule.Application
+        ? InvokeForAsync(AdmitToApplication(context, callers, sent), context)
+        : InvokeFor(AdmitToSynod(context, callers, sent, rule), context);
+
+    private async Task LookUpAndAdmitAsync(IIncomingGrainCallContext context, GrainCallers callers, string secret, CallRule rule)
+    {
+        // The reload serves other callers too, so it must not run on this grain's scheduler.
+        var isLookedUp = await Task.Run(() => callers.Access!.LookUpAsync(secret));
+        if (callers.FindKey(secret) is null)
+        {
+            _waits.CountMiss(context.TargetContext);
+        }
+
+        if (!isLookedUp && (rule != CallRule.Application || options.Value.RequiresKey))
+        {
+            throw new UnavailableException(UnavailableReason.Starting, AccessControl.LookUpFailure);
+        }
+
+        await Admit(context, callers, secret, rule);
     }
 
     // Checks a client app's call of one of the application's grains, and returns its caller.

@@ -38,6 +38,10 @@ internal sealed class GrainCallers(ClusterPorts ports, KeylessCalls keyless)
     public AccessKey? FindKey(object? sent) =>
         sent is string secret && Access?.Keys?.Find(secret) is { } key && Access.Admits(key.Hash) ? key : null;
 
+    /// <summary>True if a client app would be refused for a key that another silo may just have created.</summary>
+    public bool MayBeNew(string secret) =>
+        Access is { } access && access.MayBeNew(secret) && (access.Keys is not null || keyless.FindRefusal(access) is not null);
+
     /// <summary>Returns the API key that a client app has sent; null if the store has never had a key, and so requires none.</summary>
     /// <exception cref="UnauthorizedAccessException">
     /// The key is missing, unknown or expired, or the store has no key and <see cref="KeylessCalls"/> refuses the client app.

@@ -43,10 +43,11 @@ internal static class GrainPermissions
 
     private static IEnumerable<Right> RightsFor(IIncomingGrainCallContext call)
     {
-        yield return Rights.GetOrAdd(
-            call.InterfaceMethod, method => method.GetCustomAttribute<TakesAttribute>()?.Right ?? Right.Administer);
-        if (call.Request.GetArgumentCount() > 0
-            && call.Request.GetArgument(0) is IReadOnlyList<Command> commands and not TransactionBatch { ArePostings: true }
+        var right = Rights.GetOrAdd(call.InterfaceMethod, method => method.GetCustomAttribute<TakesAttribute>()?.Right ?? Right.Administer);
+        var commands = call.Request.GetArgumentCount() > 0 ? call.Request.GetArgument(0) as IReadOnlyList<Command> : null;
+        var isManagement = right == Right.Write && commands is not (null or TransactionBatch) && commands.All(Permission.IsManagement);
+        yield return isManagement ? Right.Manage : right;
+        if (commands is not (null or TransactionBatch { ArePostings: true })
             && commands.Any(command => command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true }))
         {
             yield return Right.PastOverdraft;

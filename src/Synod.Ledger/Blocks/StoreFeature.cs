@@ -12,7 +12,8 @@ public sealed record StoreFeature(int Format, string Name)
     public static StoreFeature FirstWrite { get; } = new(StoreFormats.OldestWritten, "this version's first write to it");
 
     /// <summary>An API key with a permission that older programs cannot read.</summary>
-    public static StoreFeature CallOrFollow { get; } = new(StoreFormats.WithCallAndFollow, "an API key with the permission call or follow");
+    public static StoreFeature NewerPermission { get; } =
+        new(StoreFormats.WithNewerPermissions, "an API key with the permission call, follow or manage");
 
     /// <summary>A new webhook, or a new URL of one.</summary>
     public static StoreFeature EncryptedUrl { get; } = new(StoreFormats.WithEncryptedUrls, "the encrypted URL of a webhook");

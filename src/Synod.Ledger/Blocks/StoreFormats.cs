@@ -24,8 +24,8 @@ public static class StoreFormats
     /// <summary>The first format whose programs reverse the transaction that restored a grant.</summary>
     internal const int WithRepeatedChargebacks = 8;
 
-    /// <summary>The first format whose programs know the permissions <c>call</c> and <c>follow</c>.</summary>
-    public const int WithCallAndFollow = 12;
+    /// <summary>The first format whose programs know the permissions <c>call</c>, <c>follow</c> and <c>manage</c>.</summary>
+    public const int WithNewerPermissions = 12;
 
     /// <summary>The first format whose programs know ledgers whose event ids end with a mark of their creation.</summary>
     public const int WithMarkedEventIds = 12;

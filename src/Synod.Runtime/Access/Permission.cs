@@ -28,6 +28,9 @@ public enum Right
 
     /// <summary>Read everything, and register a read replica.</summary>
     Follow,
+
+    /// <summary>Read everything, and open and change accounts in ways that create no money.</summary>
+    Manage,
 }
 
 /// <summary>
@@ -49,11 +52,21 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         ["credit"] = Right.Credit,
         ["call"] = Right.Call,
         ["follow"] = Right.Follow,
+        ["manage"] = Right.Manage,
     };
 
     /// <summary>The feature that a store needs in order to keep these permissions; null if every store can keep them.</summary>
     public static StoreFeature? FindFeature(IEnumerable<Permission> may) =>
-        may.Any(permission => permission.Right is Right.Call or Right.Follow) ? StoreFeature.CallOrFollow : null;
+        may.Any(permission => permission.Right is Right.Call or Right.Follow or Right.Manage) ? StoreFeature.NewerPermission : null;
+
+    /// <summary>True if <see cref="Right.Manage"/> allows a command, whatever the state of its account.</summary>
+    /// <remarks>A debit-normal account can be debited without limit, so it is a source of money like one with an overdraft.</remarks>
+    public static bool IsManagement(Command command) => command switch
+    {
+        OpenAccount open => open.Overdraft == Overdraft.None && open.NormalSide == NormalSide.Credit,
+        ChangeAccount change => (change.Overdraft ?? Overdraft.None) == Overdraft.None,
+        _ => false,
+    };
 
     /// <summary>Reads a permission.</summary>
     /// <param name="problem">Why the text is not a permission, in a sentence.</param>
@@ -128,6 +141,11 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         ? account.StartsWith(Accounts.AsSpan()[..^1], StringComparison.Ordinal)
         : account.SequenceEqual(Accounts));
 
-    private bool Includes(Right right) => Right == right || Right == Right.Administer
-        || (Right == Right.Write && right is Right.Read or Right.Debit or Right.Credit) || (Right == Right.Follow && right == Right.Read);
+    private bool Includes(Right right) => Right == right || Right switch
+    {
+        Right.Administer => true,
+        Right.Write => right is Right.Read or Right.Debit or Right.Credit or Right.Manage,
+        Right.Follow or Right.Manage => right == Right.Read,
+        _ => false,
+    };
 }

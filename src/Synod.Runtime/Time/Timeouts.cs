@@ -66,6 +66,9 @@ public static class Timeouts
     /// <summary>How long a process keeps accepting API keys after it last read them from a majority of the acceptors.</summary>
     public static TimeSpan KeyLog => Seconds(60);
 
+    /// <summary>How long a caller with an unknown API key waits for a reload of the keys.</summary>
+    internal static TimeSpan KeyLookUp => Seconds(5);
+
     /// <summary>How long to wait for the lock on a data directory.</summary>
     public static TimeSpan DirectoryLock => Seconds(10);
 

@@ -14,6 +14,7 @@ public sealed class PermissionFormatTests : IDisposable
     [InlineData("call")]
     [InlineData("bank/call")]
     [InlineData("follow")]
+    [InlineData("manage")]
     public async Task Such_a_key_is_refused_under_the_limit_and_raises_the_format_without_it(string permission)
     {
         string admin;

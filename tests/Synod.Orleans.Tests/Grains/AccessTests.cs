@@ -81,6 +81,31 @@ public class AccessTests
         Assert.Equal(UnavailableReason.Overloaded, tooMany.Reason);
     }
 
+    [Theory]
+    [OnEachStore(IsSlow = true)]
+    public async Task A_managers_new_key_changes_accounts_at_once_and_creates_no_money(StoreKind store)
+    {
+        await using var disks = await ClusterStore.OpenAsync(store);
+        var keys = new KeysInMemory();
+        var access = new AccessControl(new SeededEntropy(7), TimeProvider.System);
+        var elsewhere = new AccessControl(new SeededEntropy(8), TimeProvider.System);
+        await access.OpenAsync(keys, default);
+        await elsewhere.OpenAsync(keys, default);
+        await using var cluster = await LedgerCluster.StartAsync(disks, configure: silo => silo.DedicateToSynod(), access: access);
+        await cluster.OpenBankAsync(shards: 1);
+        await access.CreateAsync("first", [new Permission(Right.Administer, null, null)], default);
+        var freeze = new ChangeAccount(AccountId.Parse("a"), null) { Status = AccountStatus.Frozen };
+
+        Permission[] may = [new(Right.Manage, null, null)];
+        Send((await elsewhere.CreateAsync("staff", may, rate: null, expiresAt: null, _ => default, default)).Secret);
+
+        Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([freeze], default)));
+        foreach (var command in new Command[] { LedgerCluster.Pay("t", "world", "b", 5), freeze with { Overdraft = Overdraft.Unlimited } })
+        {
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(() => cluster.Ledger.SubmitAsync([freeze, command], default));
+        }
+    }
+
     private static async Task AssertAuthorAsync(ILedgerGrain ledger, AuthorId author, IEnumerable<string> ids)
     {
         foreach (var id in ids)
