@@ -12,6 +12,7 @@ internal static class AccountCommands
     {
         BuildOpen(options),
         BuildChange(options),
+        ChangeLimitsCommand.Build(options),
         BuildShow(options),
         BuildList(options),
         BuildEntries(options),

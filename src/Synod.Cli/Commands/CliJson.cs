@@ -16,6 +16,7 @@ namespace Synod.Cli;
 [JsonSerializable(typeof(ReceiptFile))]
 [JsonSerializable(typeof(BalanceReceiptFile))]
 [JsonSerializable(typeof(BatchReport))]
+[JsonSerializable(typeof(LimitsReport))]
 [JsonSerializable(typeof(ReceiptReport))]
 [JsonSerializable(typeof(SavedStatement))]
 [JsonSerializable(typeof(SavedCheckpoint))]

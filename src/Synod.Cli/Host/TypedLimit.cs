@@ -1,4 +1,5 @@
 using System.Globalization;
+using Synod.Client;
 
 namespace Synod.Cli;
 
@@ -55,6 +56,14 @@ internal sealed record TypedLimit(LimitPeriod Per)
         Amount = Amount?.Of(asset, output) ?? limit.Amount,
         StartDay = StartDay ?? limit.StartDay,
         WarnAtPercent = NamesWarning ? WarnAtPercent : limit.WarnAtPercent,
+    };
+
+    /// <summary>The same change, for many accounts of one asset.</summary>
+    public LimitChange ToChange(Asset asset, CommandOutput output) => new(Per, Amount?.Of(asset, output))
+    {
+        StartDay = StartDay,
+        WarnAtPercent = NamesWarning ? WarnAtPercent ?? 0 : null,
+        IsRemoval = IsRemoval,
     };
 
     /// <summary>The settings of a limit, other than its amount, that are not named here.</summary>
