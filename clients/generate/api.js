@@ -35,6 +35,7 @@ const NAMES = {
   History: 'HistoryPage', Journal: 'JournalPage', Ledger: 'LedgerSummary', Ledgers: 'LedgerList', LedgerWithHeads: 'LedgerDetails',
   Statement: 'StatementPage', TransactionList: 'TransactionPage', Webhooks: 'WebhookList', GrantList: 'GrantPage',
   'AccountPage.accounts': 'AccountSummary', 'AccountSummary.held': 'Held', 'Problem.errors': 'InputError',
+  'ChartRequest.declare': 'ChartDeclaration',
   'ChartRequest.rules': 'ChartRule', 'TransactionRequest.transfers': 'TransferRequest', 'TransferRequest.amount': 'Formula',
   'TransactionRequest.pending': 'Pending', 'TransactionRequest.bounds': 'Bound', 'ReverseRequest.pending': 'PendingRefund',
   'BatchRequest.items': 'BatchItem', 'BatchItem.open': 'AccountRequest', 'BatchItem.submit': 'TransactionRequest',

@@ -439,6 +439,17 @@ type ChartRule struct {
 	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 }
 
+// ChartDeclaration: A part of the API.
+type ChartDeclaration struct {
+	Version int `json:"version"`
+
+	Fingerprint string `json:"fingerprint"`
+
+	AllowsEdits bool `json:"allowsEdits,omitzero"`
+
+	Replaces []string `json:"replaces,omitzero"`
+}
+
 // Chart: A ledger's chart of accounts.
 type Chart struct {
 	// Rises with each change, from 0.
@@ -452,6 +463,8 @@ type Chart struct {
 
 	// A message for each rule that no account can reach; absent if there is none. Omitted if there is none.
 	Warnings []string `json:"warnings,omitzero"`
+
+	Declaration *ChartDeclaration `json:"declaration,omitzero"`
 }
 
 // Erasure: The result of an erasure of metadata.
@@ -1275,6 +1288,12 @@ type ChartRequest struct {
 
 	// The revision that the client has read: if the chart was changed since, this is refused.
 	Revision *int `json:"revision,omitzero"`
+
+	// The declaration to record with the chart. The .NET client sends it.
+	Declare *ChartDeclaration `json:"declare,omitzero"`
+
+	// True to remove the recorded declaration, when no application declares the chart any longer.
+	Release bool `json:"release,omitzero"`
 }
 
 // LedgerRequest: How to create a ledger.

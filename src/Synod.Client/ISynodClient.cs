@@ -120,6 +120,7 @@ public partial interface ISynodClient
     /// <returns>The chart, with its new revision and a warning for each rule that no account can reach.</returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.ChartChanged"/>: the chart is not at the given revision.</para>
+    /// <para><see cref="ProblemCodes.LedgerConflict"/>: an application declares the chart, and allows no edits.</para>
     /// <para><see cref="ProblemCodes.LimitReached"/>: the chart is too large.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">
@@ -127,6 +128,20 @@ public partial interface ISynodClient
     /// </exception>
     Task<ChartDetails> SetChartAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision = null, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Replaces the chart of accounts together with the record of its declaration, whatever the present record allows.
+    /// <c>DeclareSynodLedger</c> calls this, so you need it only to release a chart. It is safe to retry.
+    /// </summary>
+    /// <param name="rules">The rules, which may be the present ones.</param>
+    /// <param name="revision">The revision that you have read.</param>
+    /// <param name="declaration">The record; null to release a chart that no application declares any longer.</param>
+    /// <returns>The chart, with its new revision.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.ChartChanged"/>: the chart is not at that revision.</exception>
+    /// <exception cref="SynodOutcomeUnknownException">Some or all shards may have the new chart. Call again.</exception>
+    Task<ChartDetails> DeclareChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration? declaration,
+        CancellationToken cancellationToken = default);
 
     /// <summary>Reads the chart of accounts.</summary>
     /// <returns>The chart. That of a new ledger has no rules, and the revision 0.</returns>

@@ -113,6 +113,17 @@ public sealed partial class SynodClient : ISynodClient
     }
 
     /// <inheritdoc/>
+    public async Task<ChartDetails> DeclareChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration? declaration,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(rules);
+        var body = new ChartRequest(revision, rules, declaration, Release: declaration is null ? true : null);
+        var request = ApiRequest.Put(ApiPath.Ledger(ledger) + "/chart", body, WireJson.Default.ChartRequest);
+        return await _sender.AskAsync(request, SynodJson.Default.ChartDetails, cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public async Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken = default) =>
         await _sender.AskAsync(ApiRequest.Get(ApiPath.Ledger(ledger) + "/chart"), SynodJson.Default.ChartDetails, cancellationToken);
 

@@ -323,7 +323,7 @@ public interface ILedgerGrain : IGrainWithStringKey
     /// <param name="rules">The first rule that fits an account counts. Without rules, everything is allowed.</param>
     /// <param name="revision">The revision that was read; null for any.</param>
     /// <exception cref="ArgumentException">A rule is malformed.</exception>
-    /// <exception cref="RefusedException">The revision has changed, or the chart is too long.</exception>
+    /// <exception cref="RefusedException">The revision has changed, the chart is too long, or an application declares it.</exception>
     [Alias("set-chart")]
     Task<ChartView> SetChartAsync([Immutable] IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken);
 

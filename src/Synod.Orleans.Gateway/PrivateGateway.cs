@@ -63,6 +63,7 @@ internal sealed class PrivateGateway : IDisposable
         silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<CookieAuthenticationOptions>, IdleCookies>());
         silo.AddApiGrain(services => services.GetRequiredService<PrivateGateway>()._pipeline);
         LedgerDeclarations.AddLastTo(silo.Services);
+        silo.Services.TryAddEnumerable(ServiceDescriptor.Singleton<IIncomingGrainCallFilter, DeclaredChartFilter>());
         silo.Services.Replace(ServiceDescriptor.Singleton(DeclareOnce));
     }
 

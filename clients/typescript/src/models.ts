@@ -420,6 +420,13 @@ export interface ChartRule {
   debitLimits?: DebitLimit[] | null;
 }
 
+export interface ChartDeclaration {
+  version: number;
+  fingerprint: string;
+  allowsEdits?: boolean;
+  replaces?: string[];
+}
+
 /** A ledger's chart of accounts. */
 export interface Chart {
   /** Rises with each change, from 0. */
@@ -430,6 +437,7 @@ export interface Chart {
   rules: ChartRule[];
   /** A message for each rule that no account can reach; absent if there is none. Omitted if there is none. */
   warnings?: string[] | null;
+  declaration?: ChartDeclaration | null;
 }
 
 /** The result of an erasure of metadata. */
@@ -1044,6 +1052,10 @@ export interface ChartRequest {
   rules: readonly ChartRule[];
   /** The revision that the client has read: if the chart was changed since, this is refused. */
   revision?: number | null;
+  /** The declaration to record with the chart. The .NET client sends it. */
+  declare?: ChartDeclaration | null;
+  /** True to remove the recorded declaration, when no application declares the chart any longer. */
+  release?: boolean | null;
 }
 
 /** How to create a ledger. */

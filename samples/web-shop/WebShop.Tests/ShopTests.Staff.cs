@@ -60,12 +60,10 @@ public sealed partial class ShopTests
     }
 
     [Fact]
-    public async Task A_restart_keeps_added_rules_and_a_year_end_entry_stops_no_refund()
+    public async Task A_restart_keeps_the_books_and_a_year_end_entry_stops_no_refund()
     {
         await _shop.TopUpAsync(1, "30.00");
         await DoAsync("place", "ship");
-        var chart = await _ledger.Client.ReadChartAsync(Books.Name);
-        await _ledger.Client.SetChartAsync(Books.Name, [.. chart.Rules, new("equity") { Asset = Books.Euro }]);
 
         await using var restarted = new Instance(_ledger, Database);
         Assert.Equal("5.00", await restarted.ReadAsync("/wallets/1", "balance"));

@@ -16,6 +16,7 @@ public static class Books
         Chart =
         [
             new("bank") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
+            new("equity") { Asset = Euro, Overdraft = Overdraft.Unlimited },
             new("expenses:*") { Asset = Euro, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
             new("sales") { Asset = Euro, Overdraft = Overdraft.Unlimited },
             new("wallets:*") { Asset = Euro },

@@ -7,7 +7,7 @@ using Synod.Hosting;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod chart</c>: set, show.</summary>
+/// <summary><c>synod chart</c>: set, show, release.</summary>
 internal static class ChartCommands
 {
     public static Command Build(CommonOptions options)
@@ -27,7 +27,15 @@ internal static class ChartCommands
             }),
             options.Online(new Command("show", "Show the chart of accounts.") { options.Ledger })
                 .Does(options, async session => Show(session, await session.Client.ReadChartAsync(session.Ledger, session.Cancel))),
+            options.Online(new Command("release", "Allow edits of a chart that no application declares any longer.") { options.Ledger })
+                .Does(options, ReleaseAsync),
         };
+    }
+
+    private static async Task ReleaseAsync(CommandSession session)
+    {
+        var chart = await session.Client.ReadChartAsync(session.Ledger, session.Cancel);
+        Show(session, await session.Client.DeclareChartAsync(session.Ledger, chart.Rules, chart.Revision, null, session.Cancel));
     }
 
     private static ChartFile Read(string path)
@@ -58,7 +66,7 @@ internal static class ChartCommands
     {
         var errors = new InputErrors();
         StrictJson.Read(Encoding.UTF8.GetBytes(text), errors, ChartInput.Read);
-        return errors.ToList().Where(error => error.Path is not ("$.complete" or "$.warnings"))
+        return errors.ToList().Where(error => error.Path is not ("$.complete" or "$.warnings" or "$.declaration"))
             .Select(error => $"{error.Path}: {error.Message}");
     }
 
@@ -68,6 +76,7 @@ internal static class ChartCommands
         {
             console.WriteFields(
                 ("revision", $"{chart.Revision}"), ("complete", chart.Complete ? null : "no: set the same rules again"),
+                ("declared", chart.Declaration is { } declaration ? Describe(declaration) : null),
                 ("rules", chart.Rules.Count == 0 ? "none: everything is allowed" : null));
             if (chart.Rules.Count > 0)
             {
@@ -86,12 +95,17 @@ internal static class ChartCommands
         }
     }
 
+    private static string Describe(ChartDeclaration declaration) =>
+        $"version {declaration.Version}, edits {(declaration.AllowsEdits ? "allowed" : "refused")}";
+
     private static string LimitsOf(ChartRule rule) => rule is { Asset: { } asset, DebitLimits: { } limits }
         ? string.Join(' ', limits.Select(limit => TypedLimit.TextOf(limit, asset)))
         : "";
 }
 
-internal sealed record ChartFile(IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null, string[]? Warnings = null);
+internal sealed record ChartFile(
+    IReadOnlyList<ChartRule> Rules, int? Revision = null, bool? Complete = null, string[]? Warnings = null,
+    JsonElement? Declaration = null);
 
 // Strict, since a misspelt field would allow more than was meant.
 [JsonSourceGenerationOptions(

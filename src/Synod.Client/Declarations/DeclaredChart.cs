@@ -8,7 +8,8 @@ internal interface IChartAccess
     Task<ChartDetails> ReadAsync(LedgerName ledger, CancellationToken cancellationToken);
 
     /// <param name="revision">The revision that was read.</param>
-    Task<ChartDetails> SetAsync(LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, CancellationToken cancellationToken);
+    Task<ChartDetails> SetAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration declaration, CancellationToken cancellationToken);
 }
 
 /// <summary>The charts as a client reaches them, with its key.</summary>
@@ -18,57 +19,62 @@ internal sealed class ClientCharts(ISynodClient client) : IChartAccess
         client.ReadChartAsync(ledger, cancellationToken);
 
     public Task<ChartDetails> SetAsync(
-        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, CancellationToken cancellationToken) =>
-        client.SetChartAsync(ledger, rules, revision, cancellationToken);
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration declaration,
+        CancellationToken cancellationToken) => client.DeclareChartAsync(ledger, rules, revision, declaration, cancellationToken);
 }
 
 /// <summary>Gives a ledger its declared chart. The change names the revision that it replaces, so hosts need no lock.</summary>
 internal static partial class DeclaredChart
 {
-    /// <summary>Sets the chart if the ledger has never had one, or has one of the earlier charts. Any other chart stays.</summary>
+    /// <summary>Carries out the <see cref="ChartPlan"/>.</summary>
+    /// <exception cref="SynodProblemException">The chart conflicts with the declaration, or the service refuses the change.</exception>
     public static async Task ApplyAsync(IChartAccess charts, LedgerDeclaration ledger, ILogger log, CancellationToken cancellationToken)
     {
-        while (ledger.Chart is { } rules && !await TrySetAsync(charts, ledger, Normalized(rules), log, cancellationToken))
+        while (ledger.Chart is not null && !await TryApplyAsync(charts, ledger, log, cancellationToken))
         {
-            // Staff, or another version of the application, have changed the chart since it was read.
+            // Staff, or another instance of the application, have changed the chart since it was read.
         }
     }
 
-    // With their defaults filled in, as the service returns them.
-    private static ValueList<ChartRule> Normalized(IReadOnlyList<ChartRule> rules) => Chart.Create(0, rules)!.Rules;
+    /// <summary>The refusal of a start or a write, because a ledger lacks its declared chart.</summary>
+    public static SynodProblemException Refusal(string detail) => new(409, Problem.Of(ProblemCodes.LedgerConflict, detail));
 
-    private static string DifferenceOf(IReadOnlyList<ChartRule> stored, IReadOnlyList<ChartRule> declared)
-    {
-        var patterns = stored.Except(declared).Concat(declared.Except(stored)).Select(rule => $"'{rule.Accounts}'").Distinct().ToArray();
-        return patterns is [] ? "the order of the rules" : "the rules for " + string.Join(", ", patterns);
-    }
-
-    private static async Task<bool> TrySetAsync(
-        IChartAccess charts, LedgerDeclaration ledger, ValueList<ChartRule> declared, ILogger log, CancellationToken cancellationToken)
+    private static async Task<bool> TryApplyAsync(
+        IChartAccess charts, LedgerDeclaration ledger, ILogger log, CancellationToken cancellationToken)
     {
         var chart = await charts.ReadAsync(ledger.Name, cancellationToken);
-        var stored = Normalized(chart.Rules);
-        var isSame = stored.SequenceEqual(declared);
-        if (isSame && chart.Complete)
+        switch (ChartPlan.For(ledger, chart))
         {
-            return true;
+            case ChartPlan.Conflict conflict:
+                throw Refusal(conflict.Reason);
+            case ChartPlan.Update update:
+                return await TryUpdateAsync(charts, ledger.Name, update, chart.Revision, log, cancellationToken);
+            case ChartPlan.Superseded:
+                LogSuperseded(log, ledger.Name, chart.Declaration!.Version);
+                return true;
+            default:
+                return true;
         }
+    }
 
-        if (!isSame && chart.Revision > 0 && !ledger.EarlierCharts.Any(earlier => stored.SequenceEqual(Normalized(earlier))))
-        {
-            LogDiffers(log, ledger.Name, chart.Revision, DifferenceOf(stored, declared));
-            return true;
-        }
-
+    private static async Task<bool> TryUpdateAsync(
+        IChartAccess charts, LedgerName ledger, ChartPlan.Update update, int revision, ILogger log, CancellationToken cancellationToken)
+    {
         try
         {
-            var set = await charts.SetAsync(ledger.Name, declared, chart.Revision, cancellationToken);
-            LogSet(log, ledger.Name, set.Revision);
+            var set = await charts.SetAsync(ledger, update.Rules, revision, update.Declaration, cancellationToken);
+            LogSet(log, ledger, set.Revision);
             return true;
         }
         catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.ChartChanged)
         {
             return false;
+        }
+        catch (SynodProblemException e) when (!update.ChangesRules && (e.Status is 400 or 403 || e.Problem.Code == ProblemCodes.Clock))
+        {
+            // The declared rules are in force, so the application can run. A service of 1.10 answers 400.
+            LogNotRecorded(log, ledger, e.Message);
+            return true;
         }
     }
 
@@ -80,7 +86,12 @@ internal static partial class DeclaredChart
     /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
     [LoggerMessage(
         EventId = 2502, Level = LogLevel.Warning,
-        Message = "The chart of '{Ledger}' (revision {Revision}) differs from the declared one in {Difference}, and stays as it is. "
-            + "Declare its rules as Chart to keep them, or in EarlierCharts to replace them.")]
-    private static partial void LogDiffers(ILogger log, LedgerName ledger, int revision, string difference);
+        Message = "The ledger '{Ledger}' keeps the chart of a later declaration. To replace it, declare a Version above {Version}.")]
+    private static partial void LogSuperseded(ILogger log, LedgerName ledger, int version);
+
+    /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
+    [LoggerMessage(
+        EventId = 2506, Level = LogLevel.Warning,
+        Message = "The ledger '{Ledger}' has the declared rules, but the declaration cannot be recorded: {Problem}")]
+    private static partial void LogNotRecorded(ILogger log, LedgerName ledger, string problem);
 }

@@ -19,10 +19,22 @@ public sealed record LedgerDeclaration(LedgerName Name)
     /// <inheritdoc cref="CreateLedger.Together"/>
     public int? Together { get; init; }
 
-    /// <summary>The rules of its chart, which are set if the ledger has never had a chart; null to leave the chart alone.</summary>
+    /// <summary>The rules of its chart; null to leave the chart alone. When you change them, raise <see cref="Version"/>.</summary>
     public IReadOnlyList<ChartRule>? Chart { get; init; }
 
-    /// <summary>The charts that earlier versions of the application declared. <see cref="Chart"/> replaces these too.</summary>
+    /// <summary>
+    /// Orders the declarations of a chart, from 0. The ledger records it, so an older instance of the application does not set the chart
+    /// back.
+    /// </summary>
+    public int Version { get; init; }
+
+    /// <summary>True if administrators may change the chart, as with <c>synod chart set</c>. Otherwise the ledger refuses that.</summary>
+    public bool AllowsEdits { get; init; }
+
+    /// <summary>
+    /// Charts that <see cref="Chart"/> replaces, even with the same <see cref="Version"/>. If a ledger has an edited copy of one of them,
+    /// the edits are kept. If you allow edits, list each chart that you have declared before.
+    /// </summary>
     public IReadOnlyList<IReadOnlyList<ChartRule>> EarlierCharts { get; init; } = [];
 
     internal CreateLedger Creation => new(Name, Shards) { TimeZone = TimeZone, Together = Together };

@@ -11,22 +11,14 @@ internal sealed record PrefixDeclaration(string Prefix, LedgerDeclaration Ledger
 /// nothing for each ledger, and a ledger that sleeps keeps its chart until it is used.
 /// </summary>
 internal sealed partial class PrefixDeclarations(
-    IEnumerable<PrefixDeclaration> prefixes, IEnumerable<LedgerDeclaration> named, ILogger<LedgerDeclarations> log,
-    TimeProvider? time = null)
+    IEnumerable<PrefixDeclaration> prefixes, IEnumerable<LedgerDeclaration> named, ILogger<LedgerDeclarations> log)
 {
-    // The store's format may stay too low for a declared chart for weeks. Each write would otherwise cost three further requests.
-    private static readonly TimeSpan PauseForFormat = TimeSpan.FromSeconds(10);
-
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrefixDeclaration[] _longestFirst = [.. prefixes.OrderByDescending(one => one.Prefix.Length)];
     private readonly HashSet<LedgerName> _exempt = [LedgerName.Directory, .. named.Select(ledger => ledger.Name)];
 
     // An entry for each declared ledger that this process has created or written to.
     private readonly ConcurrentDictionary<LedgerName, ChartState> _states = new();
     private readonly ConcurrentDictionary<LedgerName, Task> _runningChecks = new();
-
-    // When each declaration's chart was last refused for the store's format. That refusal holds for all ledgers.
-    private readonly ConcurrentDictionary<LedgerDeclaration, long> _refusedForFormatAt = new(ReferenceEqualityComparer.Instance);
 
     private enum ChartState
     {
@@ -35,7 +27,7 @@ internal sealed partial class PrefixDeclarations(
         /// <summary>The chart could not be set, and the log has said so. The next write tries again.</summary>
         Refused,
 
-        /// <summary>The ledger has the declared chart, or one that this process will not replace.</summary>
+        /// <summary>The ledger has this declaration, or a later one.</summary>
         Settled,
     }
 
@@ -66,17 +58,10 @@ internal sealed partial class PrefixDeclarations(
 
         try
         {
-            var refusal = await TryApplyAsync(ledger.Name, declared, charts, cancellationToken);
-            if (refusal is not null && IsForFormat(refusal)
-                && await charts.ReadAsync(ledger.Name, cancellationToken) is { Revision: 0 })
-            {
-                // A ledger without any chart allows every payment, so the caller must not take it for ready.
-                throw refusal;
-            }
-
+            await ApplyAsync(ledger.Name, declared, charts, cancellationToken);
             return created;
         }
-        catch (SynodException e)
+        catch (SynodException e) when (created.IsNew || e is not SynodProblemException { Problem.Code: ProblemCodes.LedgerConflict })
         {
             // The other exceptions would claim that nothing has happened.
             throw new SynodOutcomeUnknownException(
@@ -87,7 +72,7 @@ internal sealed partial class PrefixDeclarations(
     /// <summary>Gives a declared ledger its chart, unless this process has done so. If this fails, the write must not be sent.</summary>
     public Task BeforeWriteAsync(LedgerName ledger, IChartAccess charts, CancellationToken cancellationToken)
     {
-        if (IsSettled(ledger) || Find(ledger) is not { Chart: not null } declared || WaitsForFormat(declared))
+        if (IsSettled(ledger) || Find(ledger) is not { Chart: not null } declared)
         {
             return Task.CompletedTask;
         }
@@ -95,12 +80,7 @@ internal sealed partial class PrefixDeclarations(
         return CheckTogetherAsync(ledger, declared, charts, cancellationToken);
     }
 
-    private static bool IsForFormat(SynodProblemException refusal) => refusal.Problem.Code == ProblemCodes.UpgradeIncomplete;
-
     private bool IsSettled(LedgerName ledger) => _states.GetValueOrDefault(ledger) == ChartState.Settled;
-
-    private bool WaitsForFormat(LedgerDeclaration declared) =>
-        _refusedForFormatAt.TryGetValue(declared, out var at) && _time.GetElapsedTime(at) < PauseForFormat;
 
     private LedgerDeclaration? Find(LedgerName ledger)
     {
@@ -125,10 +105,9 @@ internal sealed partial class PrefixDeclarations(
                 await first.WaitAsync(cancellationToken);
             }
 
-            if (!IsSettled(ledger) && await TryApplyAsync(ledger, declared, charts, cancellationToken) is { Status: 403 })
+            if (!IsSettled(ledger))
             {
-                // The key will not gain the permission. A sealed ledger, in contrast, may be undeleted.
-                _states[ledger] = ChartState.Settled;
+                await ApplyAsync(ledger, declared, charts, cancellationToken);
             }
         }
         finally
@@ -138,35 +117,31 @@ internal sealed partial class PrefixDeclarations(
         }
     }
 
-    /// <returns>The refusal of the key or by the ledger's rules; null if there was none.</returns>
-    private async Task<SynodProblemException?> TryApplyAsync(
-        LedgerName ledger, LedgerDeclaration declared, IChartAccess charts, CancellationToken cancellationToken)
+    private async Task ApplyAsync(LedgerName ledger, LedgerDeclaration declared, IChartAccess charts, CancellationToken cancellationToken)
     {
         try
         {
             await DeclaredChart.ApplyAsync(charts, declared with { Name = ledger }, log, cancellationToken);
             _states[ledger] = ChartState.Settled;
-            return null;
         }
-        catch (SynodProblemException e) when (e.Status is 403 or 409 or 422)
+        catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.LedgerSealed)
         {
-            if (IsForFormat(e))
-            {
-                _refusedForFormatAt[declared] = _time.GetTimestamp();
-            }
-
+            // The seal refuses new writes itself, and lets retries and erasures pass. The chart is set after an undeletion.
+        }
+        catch (SynodProblemException e) when (e.Status is 400 or 403 or 409 or 422)
+        {
             if (_states.TryAdd(ledger, ChartState.Refused))
             {
-                LogRefused(log, ledger, e.Message);
+                LogRefused(log, ledger, e.Detail);
             }
 
-            return e;
+            throw DeclaredChart.Refusal($"The application refuses writes to '{ledger}', which cannot get its declared chart. {e.Detail}");
         }
     }
 
     /// <seealso href="docs/operate/runbooks.md#a-declaration-is-not-applied"/>
     [LoggerMessage(
-        EventId = 2500, Level = LogLevel.Warning,
-        Message = "The ledger '{Ledger}' cannot be given its declared chart, so writes use the chart that it has: {Problem}")]
+        EventId = 2500, Level = LogLevel.Error,
+        Message = "The ledger '{Ledger}' cannot be given its declared chart, so this process refuses writes to it: {Problem}")]
     private static partial void LogRefused(ILogger log, LedgerName ledger, string problem);
 }

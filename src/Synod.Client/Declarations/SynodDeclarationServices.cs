@@ -7,11 +7,12 @@ public static class SynodDeclarationServices
 {
     /// <summary>
     /// Creates a ledger and sets its chart when the host starts, before the application takes requests. Any number of instances may start
-    /// at once. A chart that differs from the declared ones stays, and the log warns of it.
+    /// at once. From then on the ledger refuses edits of the chart, unless <see cref="LedgerDeclaration.AllowsEdits"/> is set.
     /// </summary>
     /// <remarks>
     /// It works with every <see cref="ISynodClient"/>. The start waits while the service is unavailable, and logs why. It fails with an
     /// <see cref="InvalidOperationException"/> if the service refuses, as it does for a ledger with other shards or another time zone.
+    /// It also fails if the chart was changed without a higher <see cref="LedgerDeclaration.Version"/>, or conflicts with an edit.
     /// A call of Synod's own client that comes earlier waits for the ledger.
     /// </remarks>
     /// <param name="services">The application's services.</param>
@@ -45,12 +46,12 @@ public static class SynodDeclarationServices
     /// <summary>
     /// Declares all ledgers whose names begin with a prefix, such as those of tenants. <c>CreateLedgerAsync</c> gives such a ledger the
     /// declared chart, and the declared shards and time zone unless the call names others. Nothing else creates one. An existing ledger
-    /// gets the chart before this process first writes to it, by the rules of <see cref="LedgerDeclaration.EarlierCharts"/>.
+    /// gets the chart before this process first writes to it.
     /// </summary>
     /// <remarks>
-    /// It covers the <see cref="ISynodClient"/> that Synod registers, and the routes of <c>MapSynodGateway</c>. If the key may not set the
-    /// chart, or the ledger is sealed, the write is sent anyway, and the log warns once. The start reads none of these ledgers. A
-    /// declaration by name wins over a prefix, and a longer prefix over a shorter one.
+    /// It covers the <see cref="ISynodClient"/> that Synod registers, and the routes of <c>MapSynodGateway</c>. A ledger that cannot get
+    /// its chart has its writes refused with <see cref="ProblemCodes.LedgerConflict"/>, and the others go on. The start reads none of these
+    /// ledgers. A declaration by name wins over a prefix, and a longer prefix over a shorter one.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="prefix">The beginning of the names, such as <c>tenant-</c>; empty for all ledgers.</param>
@@ -79,6 +80,7 @@ public static class SynodDeclarationServices
 
     private static string? ProblemOf(LedgerDeclaration ledger) =>
         CommandSyntax.Problem(ledger.Creation)
+        ?? (ledger.Version < 0 ? "The Version must be 0 or greater." : null)
         ?? ledger.EarlierCharts.Prepend(ledger.Chart ?? []).Select(ProblemOf).OfType<string>().FirstOrDefault();
 
     private static string? ProblemOf(IReadOnlyList<ChartRule> rules) =>

@@ -133,6 +133,10 @@ public sealed record ChartDetails(int Revision, bool Complete, IReadOnlyList<Cha
     /// <summary>A message for each rule that no account can reach; absent if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
+
+    /// <summary>The application's declaration that has set the chart; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ChartDeclaration? Declaration { get; init; }
 }
 
 /// <summary>The heights of shards, which show which ledgers have new blocks.</summary>

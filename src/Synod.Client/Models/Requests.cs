@@ -155,7 +155,7 @@ internal sealed record ItemRequest(
     };
 }
 
-internal sealed record ChartRequest(int? Revision, IReadOnlyList<ChartRule> Rules);
+internal sealed record ChartRequest(int? Revision, IReadOnlyList<ChartRule> Rules, ChartDeclaration? Declare = null, bool? Release = null);
 
 internal sealed record MarkRequest(Dictionary<string, string?> Metadata, int? Revision)
 {

@@ -73,11 +73,14 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(call => call.CloseBooksAsync(name, before), cancellationToken);
 
     public Task<ChartDetails> SetChartAsync(
-        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken)
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken) =>
+        ChangeChartAsync(ledger, new ChangeChart(rules, revision), cancellationToken);
+
+    public Task<ChartDetails> DeclareChartAsync(
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration? declaration, CancellationToken cancellationToken)
     {
-        ClientExceptions.ThrowIfMalformed(
-            revision < 0 ? FieldRules.Revision + "." : rules.Select(rule => rule.Problem()).FirstOrDefault(problem => problem is not null));
-        return AskAsync(call => call.SetChartAsync(ledger, new ChangeChart(rules, revision)), cancellationToken);
+        var change = new ChangeChart(rules, revision) { Declaration = declaration, Releases = declaration is null };
+        return ChangeChartAsync(ledger, change, cancellationToken);
     }
 
     public Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken) =>
@@ -104,6 +107,14 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         {
             return failure.Message;
         }
+    }
+
+    private Task<ChartDetails> ChangeChartAsync(LedgerName ledger, ChangeChart change, CancellationToken cancellationToken)
+    {
+        ClientExceptions.ThrowIfMalformed(change.Revision < 0
+            ? FieldRules.Revision + "."
+            : change.Rules.Select(rule => rule.Problem()).OfType<string>().FirstOrDefault() ?? change.Declaration?.Problem());
+        return AskAsync(call => call.SetChartAsync(ledger, change), cancellationToken);
     }
 
     private static async Task<ShardHeads> HeadsAsync(ILedgerService ledgers, Timestamp? since, CancellationToken cancellationToken) =>

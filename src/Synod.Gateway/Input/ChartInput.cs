@@ -8,6 +8,9 @@ internal static class ChartInput
 {
     private const string RulesRule = "The rules must be an array of at most 8,192 bytes of text";
     private const string PatternRule = "A pattern must be a string like \"customers:*:promo\"";
+    private const string VersionRule = "The version must be a whole number, 0 or greater";
+    private const string FingerprintRule = "A fingerprint must be a string of 32 hex digits";
+    private const string ReplacesRule = "'replaces' must be an array of at most 100 fingerprints";
 
     // More rules or patterns than this make a text that is too long anyway.
     private const int MaxItems = Setting.MaxBytes / 2;
@@ -17,7 +20,19 @@ internal static class ChartInput
             (change, rules) => change with { Rules = rules },
             "The first rule that matches an account applies. Without rules, everything is allowed.")
         .Optional("revision", FieldTypes.Revision, (change, revision) => change with { Revision = revision },
-            "The revision that the client has read: if the chart was changed since, this is refused.");
+            "The revision that the client has read: if the chart was changed since, this is refused.")
+        .Add(
+            new("declare", FieldTypes.Model<ChartDeclaration>(), "The declaration to record with the chart. The .NET client sends it."),
+            (change, ref json, ref fields, at, _) => change with { Declaration = ReadDeclaration(ref json, ref fields, at) })
+        .Optional("release", FieldTypes.Flag, (change, flag) => change with { Releases = flag },
+            "True to remove the recorded declaration, when no application declares the chart any longer.");
+
+    private static readonly FieldTable<ChartDeclaration> Declaration = new FieldTable<ChartDeclaration>()
+        .Required("version", FieldTypes.Whole(0, int.MaxValue, VersionRule), (one, version) => one with { Version = version ?? 0 })
+        .Required("fingerprint", FieldTypes.Text(FingerprintRule), (one, text) => one with { Fingerprint = text })
+        .Optional("allowsEdits", FieldTypes.Flag, (one, flag) => one with { AllowsEdits = flag })
+        .Optional("replaces", FieldTypes.ArrayOf(FieldTypes.AnyText, ReadFingerprint, ReplacesRule, ChartDeclaration.MaxReplaced),
+            (one, fingerprints) => one with { Replaces = fingerprints });
 
     // Responses have rules too, so their model describes them.
     private static readonly FieldTable<ChartRule> Rule = new FieldTable<ChartRule>()
@@ -29,7 +44,29 @@ internal static class ChartInput
             (rule, patterns) => rule with { With = patterns })
         .Optional("debitLimits", LimitInput.Limits, (rule, limits) => rule with { DebitLimits = limits });
 
-    public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors) => Change.Read(ref json, errors, new([], null));
+    public static ChangeChart Read(ref Utf8JsonReader json, InputErrors errors)
+    {
+        var change = new ChangeChart([], null);
+        if (Change.TryRead(ref json, errors, ref change, out var fields) && change is { Releases: true, Declaration: not null })
+        {
+            fields.Refuse("release", "Give declare or release, but not both.");
+        }
+
+        return change;
+    }
+
+    private static ChartDeclaration ReadDeclaration(ref Utf8JsonReader json, ref JsonFields fields, int field)
+    {
+        using var place = fields.At(field);
+        var before = fields.Errors.Count;
+        var declaration = Declaration.Read(ref json, fields.Errors, new(0, ""));
+        if (fields.Errors.Count == before && declaration.Problem() is { } problem)
+        {
+            fields.Errors.Add(problem);
+        }
+
+        return declaration;
+    }
 
     private static ChartRule ReadRule(ref Utf8JsonReader json, InputErrors errors)
     {
@@ -43,14 +80,18 @@ internal static class ChartInput
         return rule;
     }
 
-    private static string ReadPattern(ref Utf8JsonReader json, InputErrors errors)
+    private static string ReadPattern(ref Utf8JsonReader json, InputErrors errors) => ReadText(ref json, errors, PatternRule);
+
+    private static string ReadFingerprint(ref Utf8JsonReader json, InputErrors errors) => ReadText(ref json, errors, FingerprintRule);
+
+    private static string ReadText(ref Utf8JsonReader json, InputErrors errors, string rule)
     {
         if (json.TokenType == JsonTokenType.String)
         {
             return StrictJson.TryGetText(ref json, errors, "This string", out var text) ? Encoding.UTF8.GetString(text) : "";
         }
 
-        errors.Add($"{PatternRule}, not {StrictJson.KindOf(in json)}.");
+        errors.Add($"{rule}, not {StrictJson.KindOf(in json)}.");
         json.Skip();
         return "";
     }

@@ -18,22 +18,53 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
             return Task.CompletedTask;
         }
 
-        return declared.BeforeWriteAsync(command.Name, new ServiceCharts(ledgers), cancellationToken);
+        var charts = new ServiceCharts(ledgers);
+        return command.Kind == "change-chart"
+            ? charts.BeforeEditAsync(command.Name, declared, cancellationToken)
+            : charts.BeforeWriteAsync(command.Name, declared, cancellationToken);
+    }
+
+    /// <summary>Gives a ledger its declared chart, unless this process has done so.</summary>
+    /// <exception cref="RefusedException">The ledger cannot get that chart, so the write must not be made.</exception>
+    public async Task BeforeWriteAsync(LedgerName ledger, PrefixDeclarations declared, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await declared.BeforeWriteAsync(ledger, this, cancellationToken);
+        }
+        catch (SynodProblemException e)
+        {
+            throw new RefusedException(new(RefusalCode.LedgerConflict, e.Detail));
+        }
+    }
+
+    /// <summary>Records a ledger's declaration before its chart is edited, so that the ledger can refuse the edit.</summary>
+    public async Task BeforeEditAsync(LedgerName ledger, PrefixDeclarations declared, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await declared.BeforeWriteAsync(ledger, this, cancellationToken);
+        }
+        catch (SynodProblemException)
+        {
+            // The chart conflicts with the declaration, and the edit may be the remedy.
+        }
     }
 
     public async Task<ChartDetails> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
         ResponseMapper.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken));
 
     public async Task<ChartDetails> SetAsync(
-        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, CancellationToken cancellationToken)
+        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration declaration, CancellationToken cancellationToken)
     {
         // This lasts only until the method returns.
         Authorship.Current = AuthorId.None;
         try
         {
-            return ResponseMapper.Of(await ledgers.AskAsync(ledger, new ChangeChart(rules, revision), cancellationToken));
+            var change = new ChangeChart(rules, revision) { Declaration = declaration };
+            return ResponseMapper.Of(await ledgers.AskAsync(ledger, change, cancellationToken));
         }
-        catch (Exception e) when (e is RefusedException or UpgradeIncompleteException)
+        catch (RefusedException e)
         {
             var problem = ProblemMapper.ProblemOf(e);
             throw new SynodProblemException(problem.Type.Status, Client.Problem.Of(problem.Type.Name, problem.Detail));
@@ -41,5 +72,5 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
     }
 
     private static bool ChangesLedgerItself(LedgerCommand command) => command.Kind
-        is "create-ledger" or "join-consortium" or "change-chart" or "delete-ledger" or "undelete-ledger" or "purge-ledger";
+        is "create-ledger" or "join-consortium" or "declare-chart" or "delete-ledger" or "undelete-ledger" or "purge-ledger";
 }

@@ -50,6 +50,7 @@ internal static partial class ResponseMapper
     public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules)
     {
         Warnings = view.Chart.Warnings() is [_, ..] warnings ? warnings : null,
+        Declaration = view.Declaration,
     };
 
     public static ErasureDetails Of(MetadataErasure erasure) =>

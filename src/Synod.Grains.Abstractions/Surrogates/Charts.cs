@@ -4,10 +4,13 @@ namespace Synod.Grains.Surrogates;
 internal record struct ChartSurrogate(string Text);
 
 [GenerateSerializer, Immutable, Alias("synod.SetChart")]
-internal record struct SetChartSurrogate(Chart Chart);
+internal record struct SetChartSurrogate(Chart Chart, string? Declaration);
+
+[GenerateSerializer, Immutable, Alias("synod.ChartDeclaration")]
+internal record struct ChartDeclarationSurrogate(int Version, string Fingerprint, bool AllowsEdits, string[] Replaces);
 
 [GenerateSerializer, Immutable, Alias("synod.ChartView")]
-internal record struct ChartViewSurrogate(Chart Chart, bool IsComplete);
+internal record struct ChartViewSurrogate(Chart Chart, bool IsComplete, ChartDeclaration? Declaration);
 
 // Grain state of 1.10 may have the pattern only in LimitedAccounts, which is no longer written.
 [GenerateSerializer, Immutable, Alias("synod.ChartRule")]
@@ -19,6 +22,7 @@ internal record struct ChartRuleSurrogate(
 internal sealed class ChartConverters :
     IConverter<Chart, ChartSurrogate>,
     IConverter<SetChart, SetChartSurrogate>,
+    IConverter<ChartDeclaration, ChartDeclarationSurrogate>,
     IConverter<ChartView, ChartViewSurrogate>,
     IConverter<ChartRule, ChartRuleSurrogate>
 {
@@ -27,13 +31,20 @@ internal sealed class ChartConverters :
 
     public ChartSurrogate ConvertToSurrogate(in Chart value) => new(value.Text);
 
-    public SetChart ConvertFromSurrogate(in SetChartSurrogate surrogate) => new(surrogate.Chart);
+    public SetChart ConvertFromSurrogate(in SetChartSurrogate surrogate) => new(surrogate.Chart) { Declaration = surrogate.Declaration };
 
-    public SetChartSurrogate ConvertToSurrogate(in SetChart value) => new(value.Chart);
+    public SetChartSurrogate ConvertToSurrogate(in SetChart value) => new(value.Chart, value.Declaration);
 
-    public ChartView ConvertFromSurrogate(in ChartViewSurrogate surrogate) => new(surrogate.Chart, surrogate.IsComplete);
+    public ChartDeclaration ConvertFromSurrogate(in ChartDeclarationSurrogate surrogate) =>
+        new(surrogate.Version, surrogate.Fingerprint) { AllowsEdits = surrogate.AllowsEdits, Replaces = surrogate.Replaces };
 
-    public ChartViewSurrogate ConvertToSurrogate(in ChartView value) => new(value.Chart, value.IsComplete);
+    public ChartDeclarationSurrogate ConvertToSurrogate(in ChartDeclaration value) =>
+        new(value.Version, value.Fingerprint, value.AllowsEdits, [.. value.Replaces]);
+
+    public ChartView ConvertFromSurrogate(in ChartViewSurrogate surrogate) =>
+        new(surrogate.Chart, surrogate.IsComplete) { Declaration = surrogate.Declaration };
+
+    public ChartViewSurrogate ConvertToSurrogate(in ChartView value) => new(value.Chart, value.IsComplete, value.Declaration);
 
     public ChartRule ConvertFromSurrogate(in ChartRuleSurrogate surrogate) => new(surrogate.LimitedAccounts ?? surrogate.Accounts)
     {

@@ -169,7 +169,12 @@ public sealed record StateClosedBalance(AccountId Id, Timestamp Before, Amount D
 
 /// <summary>Gives a shard a chart of a higher revision than it has. The ledger's service issues this; clients do not.</summary>
 /// <param name="Chart">The chart.</param>
-public sealed record SetChart(Chart Chart) : Command;
+public sealed record SetChart(Chart Chart) : Command
+{
+    /// <summary>The text of the chart's <see cref="ChartDeclaration"/> from now on; empty for none, and null to leave it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Declaration { get; init; }
+}
 
 /// <summary>
 /// Changes a <see cref="Setting"/>, unless it has changed since the caller read it. Services around a ledger send this to its first shard;

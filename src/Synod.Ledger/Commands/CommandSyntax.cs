@@ -51,7 +51,7 @@ public static class CommandSyntax
             CloseBooks close => ProblemOfDate(close.Before),
             StateBalance state => state.Id == default ? "The account id is missing." : null,
             StateClosedBalance state => state.Id == default ? "The account id is missing." : ProblemOfDate(state.Before),
-            SetChart => null,
+            SetChart set => Setting.IsValid(ChartDeclaration.SettingName, set.Declaration ?? "") ? null : Setting.Rule,
             ChangeLedgerState change => change.EntryAt(default).IsValid ? null : $"It is no step: {LedgerStateChanged.Rule}.",
             ChangeShardState change => change.EntryAt(default).IsValid ? null : $"It is no step: {ShardStateChanged.Rule}.",
             ChangeSetting change => Setting.IsValidChange(change.Name, change.Value) ? null : $"It is no setting: {Setting.Rule}.",

@@ -345,10 +345,21 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             new ClosedBalanceStated(Time, account.Id, account.Asset, account.NormalSide, closed.Before, closed.Debits, closed.Credits))
         : Decision.Refused(Refusals.AccountNotFound(closed.Id));
 
-    // The chart of a new ledger came with its first entry.
-    private Decision Decide(SetChart set) => set.Chart.Equals(overlay.Chart)
-        ? Decision.Repeated(overlay.Settings.GetValueOrDefault(Setting.OfChart)?.Position ?? 0)
-        : Decision.Try(new ChartSet(Time, set.Chart));
+    private Decision Decide(SetChart set)
+    {
+        var recorded = overlay.Settings.GetValueOrDefault(ChartDeclaration.SettingName)?.Value ?? "";
+        var declaration = set.Declaration ?? recorded;
+        if (set.Chart.Equals(overlay.Chart) && declaration == recorded)
+        {
+            // The chart of a new ledger came with its first entry.
+            return Decision.Repeated(overlay.Settings.GetValueOrDefault(Setting.OfChart)?.Position ?? 0);
+        }
+
+        return Decision.Try(new ChartSet(Time, set.Chart)) with
+        {
+            Following = declaration == recorded ? null : [new SettingChanged(Time, ChartDeclaration.SettingName, declaration)],
+        };
+    }
 
     private Decision Decide(CreateLedger create)
     {

@@ -9,8 +9,16 @@ namespace Synod.Runtime;
 /// </param>
 public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) : ILedgerQuestion<ChartView>
 {
+    /// <summary>The declaration that makes this change, and is recorded with it; null for any other change.</summary>
+    public ChartDeclaration? Declaration { get; init; }
+
+    /// <summary>True to remove the recorded declaration.</summary>
+    public bool Releases { get; init; }
+
     /// <inheritdoc/>
-    public string Kind => "change-chart";
+    public string Kind => IsEdit ? "change-chart" : "declare-chart";
+
+    private bool IsEdit => Declaration is null && !Releases;
 
     async ValueTask<ChartView> ILedgerQuestion<ChartView>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
@@ -21,8 +29,8 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
 
         while (true)
         {
-            var chart = await NextAsync(ledger, cancellationToken);
-            switch (await SetAsync(ledger.Shards[0]))
+            var (chart, declaration) = await NextAsync(ledger, cancellationToken);
+            switch (await SubmitAsync(ledger.Shards[0], new SetChart(chart) { Declaration = declaration?.ToText() ?? "" }))
             {
                 case CommandResult.Refused { Why.Code: RefusalCode.ChartChanged }:
                     continue;
@@ -36,32 +44,48 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
             var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(SetAsync));
             return others.OfType<CommandResult.Failed>().FirstOrDefault() is { Why: var why }
                 ? throw new OutcomeUnknownException("The chart has not reached every shard. Send the same rules again.", why)
-                : new ChartView(chart, IsComplete: true);
+                : new ChartView(chart, IsComplete: true) { Declaration = declaration };
 
-            async Task<CommandResult> SetAsync(IShard shard) => (await shard.SubmitAsync([new SetChart(chart)], CancellationToken.None))[0];
+            Task<CommandResult> SetAsync(IShard shard) => SubmitAsync(shard, new SetChart(chart));
         }
     }
 
-    private async Task<Chart> NextAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    private static async Task<CommandResult> SubmitAsync(IShard shard, SetChart set) =>
+        (await shard.SubmitAsync([set], CancellationToken.None))[0];
+
+    private static RefusedException RefuseEdit(LedgerName ledger) => new(new(
+        RefusalCode.LedgerConflict,
+        $"An application declares the chart of '{ledger}'. Change the declaration, or set AllowsEdits in it. "
+        + "If no application declares the chart any longer, run 'synod chart release'."));
+
+    // A new declaration raises the revision too, so the revision guards both the rules and the declaration.
+    private async Task<(Chart, ChartDeclaration?)> NextAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         // Choose the chart's next revision above those of all shards, since after a restore another shard can be ahead of shard 0. That
         // cannot happen otherwise, because shard 0 gets each change first and is read last.
         var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.AskAsync(new FindChart(), cancellationToken).AsTask()));
-        var current = await ledger.Shards[0].AskAsync(new FindChart(), cancellationToken);
+        var (current, recorded) = await ledger.Shards[0].AskAsync(new FindRecordedChart(), cancellationToken);
+        var declaration = IsEdit ? recorded : Declaration;
 
         // A retry still names the revision from before its own change, so an older revision is accepted if the rules are the same.
-        var isSame = current.Equals(Chart.Create(current.Revision, Rules));
+        var isSame = current.Equals(Chart.Create(current.Revision, Rules)) && declaration == recorded;
+        if (IsEdit && !isSame && recorded is { AllowsEdits: false })
+        {
+            throw RefuseEdit(ledger.Info.Name);
+        }
+
         if (Revision is { } read && (isSame ? read > current.Revision : read != current.Revision))
         {
             throw new RefusedException(new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {current.Revision}."));
         }
 
         var next = others.Append(current).Max(chart => chart.Revision) + 1;
-        return isSame && Array.TrueForAll(others, other => other.Revision < current.Revision || other.Equals(current))
+        var chart = isSame && Array.TrueForAll(others, other => other.Revision < current.Revision || other.Equals(current))
             ? current
             : Chart.Create(next, Rules) ?? throw new RefusedException(new(
                 RefusalCode.LimitReached,
                 $"A chart can have at most {Setting.MaxBytes} bytes of text, so only the first {Chart.CountFitting(next, Rules)} of these "
                 + $"{Rules.Count} rules fit. Cover several accounts with one pattern."));
+        return (chart, declaration);
     }
 }

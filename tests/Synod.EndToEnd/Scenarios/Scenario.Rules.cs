@@ -119,6 +119,22 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_declared_chart_refuses_edits_until_it_is_released() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Rules = """ "rules": [{"accounts": "*"}]""";
+        var own = new string('a', 32);
+        var former = new string('b', 32);
+        var declare = $$""" "declare": {"version": 2, "fingerprint": "{{own}}", "allowsEdits": false, "replaces": ["{{former}}"]}""";
+        await bank.PutAsync("chart", $$"""{"revision": 0, {{Rules}}, {{declare}}}""").Is(200, "revision=1");
+        await bank.PutAsync("chart", $$"""{"revision": 0, {{Rules}}, {{declare}}}""").Is(200, "revision=1");
+        await bank.GetAsync("chart").Is(200, "declaration.version=2", "declaration.allowsEdits=false", "declaration.replaces.0=" + former);
+        await bank.PutAsync("chart", """{"rules": []}""").Refuses("409 ledger-conflict");
+
+        await bank.PutAsync("chart", $$"""{"revision": 1, {{Rules}}, "release": true}""").Is(200, "revision=2");
+        await bank.PutAsync("chart", """{"rules": []}""").Is(200, "revision=3");
+    });
+
+    [ContractFact]
     public Task One_entry_proves_the_balance_at_a_closed_months_end() => RunAsync(Feature.Closing, async bank =>
     {
         const string January = Ada + "/proof/2026-01";

@@ -89,14 +89,30 @@ public sealed class TenantExampleTests
     }
 
     [Fact]
+    public async Task A_tenant_changes_its_plan()
+    {
+        await using var tenants = new TenantCluster();
+        await tenants.StartSiloAsync();
+        await tenants.SignUpAndPayAsync(1, "top-up");
+        var ledger = tenants.Client;
+        var books = TenantBooks.Of(1);
+
+        var plan = new LimitPlan("wallets:", TenantBooks.Euro, [new(LimitPeriod.Day, TenantBooks.Euro.ToAmount(50m))]);
+        var result = await ledger.ChangeLimitsAsync(books, plan);
+
+        Assert.Equal(new LimitPlanResult(Accounts: 1, Changed: 1), result);
+        Assert.Equal(new Amount(5000), (await ledger.ReadAccountAsync(books, AccountId.Parse("wallets:ada"))).DebitLimits![0].Amount);
+    }
+
+    [Fact]
     public async Task A_new_version_adds_a_rule()
     {
         ChartRule[] firstChart = [.. TenantBooks.Declaration.Chart!];
 
         var declaration = TenantBooks.Declaration with
         {
+            Version = 1,
             Chart = [.. firstChart, new("fees") { Asset = TenantBooks.Euro }],
-            EarlierCharts = [firstChart],
         };
 
         await using var tenants = new TenantCluster { Declaration = TenantBooks.Declaration };

@@ -6,7 +6,9 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using Synod.Client;
+using Synod.Grains;
 using Synod.Ledger;
+using Synod.Runtime;
 using static Synod.Orleans.Tests.TenantCluster;
 
 namespace Synod.Orleans.Tests;
@@ -56,6 +58,24 @@ public sealed class SiloDeclarationTests
         Assert.Equal("Europe/Berlin", (await client.CreateLedgerAsync(Tenant(1))).Value.TimeZone);
         await ClientOf(cluster.Silos[0]).CreateLedgerAsync(Tenant(2));
         Assert.True((await client.SubmitAsync(Tenant(2), Pay("a"))).IsNew);
+    }
+
+    [Fact]
+    public async Task The_ledgers_grain_writes_under_the_declared_chart_and_refuses_an_edit()
+    {
+        await using var tenants = new TenantCluster();
+        var grains = (await tenants.StartSiloAsync()).ServiceProvider.GetRequiredService<IGrainFactory>();
+        var paying = grains.GetGrain<ILedgerGrain>("tenant-1");
+        var edited = grains.GetGrain<ILedgerGrain>("tenant-2");
+        await paying.CreateAsync(1, default);
+        await edited.CreateAsync(1, default);
+
+        Assert.IsType<CommandResult.Done>(Assert.Single(await paying.SubmitAsync([Pay("a")], default)));
+        await Assert.ThrowsAsync<RefusedException>(() => edited.SetChartAsync([], null, default));
+
+        await tenants.StartSiloAsync();
+        Assert.NotNull((await ClientOf(tenants.Silos[1]).ReadChartAsync(Tenant(1))).Declaration);
+        Assert.NotNull((await ClientOf(tenants.Silos[0]).ReadChartAsync(Tenant(2))).Declaration);
     }
 
     [Fact]

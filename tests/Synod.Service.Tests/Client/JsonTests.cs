@@ -154,7 +154,7 @@ public class JsonTests
         [typeof(CallerDetails)] = """{"kind":"key","name":"shop","may":["bank/write"],"author":"00112233445566778899aabbccddeeff"}""",
         [typeof(ChartDetails)] = """
             {"revision":1,"complete":true,"rules":[{"accounts":"a:*","asset":"USD/2","normalSide":"debit","overdraft":"5","with":["b"]}],
-            "warnings":["w"]}
+            "warnings":["w"],"declaration":{"version":2,"fingerprint":"f","allowsEdits":true,"replaces":["e"]}}
             """,
         [typeof(ProviderDetails)] = """{"issuer":"https://id.example","audience":"ledger"}""",
         [typeof(MetadataHistory)] = $$"""{"versions":[{{Version}}]}""",

@@ -45,22 +45,64 @@ public sealed class DeclarationTests : IDisposable
         Assert.Empty(Warnings);
     }
 
-    [Theory]
-    [InlineData("fees", "the rules for 'fees'")]
-    [InlineData("none", "the rules for 'bank', 'wallets:*'")]
-    [InlineData("order", "the order of the rules")]
-    public async Task A_chart_that_staff_have_changed_stays_and_the_log_says_how_it_differs(string change, string difference)
+    [Fact]
+    public async Task A_newly_declared_limit_fails_the_start_until_the_version_is_raised_and_is_then_in_force()
     {
+        var limited = Shop with { Chart = [Bank, Wallets with { DebitLimits = [new(LimitPeriod.Day, new Amount(20))] }] };
+        var topUp = new Transfer(AccountId.Parse("bank"), AccountId.Parse("wallets:1"), new Amount(500));
+        var payment = new SubmitTransaction(TransactionId.Parse("pay"), new Transfer(topUp.Credit, topUp.Debit, topUp.Amount));
         await StartAsync(Shop);
-        ChartRule[] rules = change switch { "fees" => [Bank, Wallets, Fees], "order" => [Wallets, Bank], _ => [] };
-        await _ledger.Client.SetChartAsync(Shop.Name, rules);
 
-        await StartAsync(Shop with { EarlierCharts = [[Bank]] });
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(limited));
+        await StartAsync(limited with { Version = 1 });
+        await StartAsync(Shop);
+        await _ledger.Client.SubmitAsync(Shop.Name, new SubmitTransaction(TransactionId.Parse("top-up"), topUp));
 
-        Assert.Equal(2, (await _ledger.Client.ReadChartAsync(Shop.Name)).Revision);
-        Assert.StartsWith(
-            $"The chart of 'shop' (revision 2) differs from the declared one in {difference}, and stays", Assert.Single(Warnings),
-            StringComparison.Ordinal);
+        Assert.Contains("rules for 'wallets:*'. Both have the Version 0. Raise it", refused.Message, StringComparison.Ordinal);
+        var problem = await Assert.ThrowsAsync<SynodProblemException>(() => _ledger.Client.SubmitAsync(Shop.Name, payment));
+        Assert.Equal(ProblemCodes.DebitLimitExceeded, problem.Problem.Code);
+        Assert.StartsWith("The ledger 'shop' keeps the chart of a later declaration", Warnings.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_edit_is_refused_when_it_is_made_until_the_chart_is_released()
+    {
+        await StartAsync(Shop with { Shards = 2 });
+
+        var refused = await Assert.ThrowsAsync<SynodProblemException>(() => _ledger.Client.SetChartAsync(Shop.Name, [Bank]));
+        Assert.Equal((409, ProblemCodes.LedgerConflict), (refused.Status, refused.Problem.Code));
+        Assert.Equal(1, (await _ledger.Client.SetChartAsync(Shop.Name, Shop.Chart!)).Revision);
+
+        Assert.Null((await _ledger.Client.DeclareChartAsync(Shop.Name, Shop.Chart!, revision: 1, declaration: null)).Declaration);
+        Assert.Equal(3, (await _ledger.Client.SetChartAsync(Shop.Name, [Bank])).Revision);
+    }
+
+    [Fact]
+    public async Task Allowed_edits_survive_restarts_an_older_instance_and_a_changed_declaration()
+    {
+        var open = Shop with { AllowsEdits = true };
+        var limited = Wallets with { DebitLimits = [new(LimitPeriod.Day, new Amount(20))] };
+        await StartAsync(Shop);
+        await StartAsync(open);
+        await StartAsync(Shop);
+        await _ledger.Client.SetChartAsync(Shop.Name, [Fees, Bank, Wallets]);
+
+        await StartAsync(open);
+        Assert.Equal(3, (await _ledger.Client.ReadChartAsync(Shop.Name)).Revision);
+
+        await StartAsync(open with { Version = 1, Chart = [Bank, limited], EarlierCharts = [Shop.Chart!] });
+        Assert.Equal(Chart.Create(0, [Fees, Bank, limited])!.Rules, (await _ledger.Client.ReadChartAsync(Shop.Name)).Rules);
+    }
+
+    [Fact]
+    public async Task The_record_survives_a_restart_of_the_service()
+    {
+        await StartAsync(services => services.AddSynodLedger(_data).DeclareSynodLedger(Shop with { Version = 7 }));
+
+        await using var service = await TestApplication.StartAsync(_data);
+
+        Assert.Equal(7, (await service.OverHttp.ReadChartAsync(Shop.Name)).Declaration?.Version);
+        await Assert.ThrowsAsync<SynodProblemException>(() => service.OverHttp.SetChartAsync(Shop.Name, []));
     }
 
     [Fact]
@@ -129,7 +171,7 @@ public sealed class DeclarationTests : IDisposable
         var client = provider.GetRequiredService<ISynodClient>();
         await client.AcceptClockAsync();
 
-        Assert.Equal(2, (await client.SetChartAsync(Shop.Name, [Bank])).Revision);
+        Assert.True((await client.OpenAccountAsync(Shop.Name, new OpenAccount(AccountId.Parse("wallets:1"), Euro))).IsNew);
     }
 
     [Fact]
@@ -214,6 +256,7 @@ public sealed class DeclarationTests : IDisposable
 
         Assert.Throws<InvalidOperationException>(() => services.DeclareSynodLedger(Shop with { Chart = null }));
         AssertRefused("name is missing", Shop with { Name = default });
+        AssertRefused("Version must be", Shop with { Version = -1 });
         AssertRefused("shards", Shop with { Shards = 0 });
         AssertRefused("Rule 'a*': ", Shop with { Chart = [new("a*")] });
         AssertRefused("Rule 'b*': ", Shop with { EarlierCharts = [[new("b*")]] });

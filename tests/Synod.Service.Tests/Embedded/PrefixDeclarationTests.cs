@@ -4,7 +4,6 @@ using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
@@ -114,27 +113,54 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
 
         var chart = await Staff.ReadChartAsync(Acme);
         Assert.Equal((2, "fees"), (chart.Revision, chart.Rules[^1].Accounts));
-        Assert.StartsWith("The chart of 'tenant-acme' (revision 2) differs", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.StartsWith("The ledger 'tenant-acme' keeps the chart of a later", Assert.Single(Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(Mode.InProcess)]
     [InlineData(Mode.OverHttp)]
-    public async Task A_change_of_the_chart_and_a_deletion_set_no_declared_chart_first(Mode mode)
+    public async Task A_deletion_sets_no_declared_chart_first(Mode mode)
     {
         await Staff.CreateLedgerAsync(Acme);
         var app = await StartAsync(mode, Second);
 
-        Assert.Equal(1, (await app.SetChartAsync(Acme, [Bank, Wallets], revision: 0)).Revision);
         Assert.Equal(LedgerState.Sealed, (await app.DeleteLedgerAsync(Acme)).State);
 
-        Assert.Equal(1, (await Staff.ReadChartAsync(Acme)).Revision);
+        Assert.Equal(0, (await Staff.ReadChartAsync(Acme)).Revision);
     }
 
     [Theory]
     [InlineData(Mode.InProcess)]
     [InlineData(Mode.OverHttp)]
-    public async Task A_sealed_ledger_gets_the_write_and_one_warning_and_its_chart_when_it_is_undeleted(Mode mode)
+    public async Task A_tenant_whose_chart_conflicts_is_refused_alone_until_its_chart_is_corrected(Mode mode)
+    {
+        var other = LedgerName.Parse("tenant-other");
+        await Staff.CreateLedgerAsync(Acme);
+        await Staff.CreateLedgerAsync(other);
+        await Staff.SetChartAsync(Acme, [Bank, Wallets with { Overdraft = Overdraft.Unlimited }]);
+        var app = await StartAsync(mode, First);
+
+        await AssertRefusedAsync("ledger-conflict", () => app.SubmitAsync(Acme, Pay("one")));
+        await AssertRefusedAsync("ledger-conflict", () => app.CreateLedgerAsync(Acme));
+        Assert.True((await app.SubmitAsync(other, Pay("one"))).IsNew);
+        Assert.Matches("^The ledger 'tenant-acme' cannot be given its declared chart.*'wallets:\\*'", Assert.Single(Warnings));
+
+        await app.SetChartAsync(Acme, First.Chart!);
+        Assert.True((await app.SubmitAsync(Acme, Pay("one"))).IsNew);
+    }
+
+    [Fact]
+    public async Task An_older_instance_does_not_set_back_a_tenant_that_the_newer_one_has_created()
+    {
+        await (await StartAsync(Mode.InProcess, Second with { EarlierCharts = [], Version = 1 })).CreateLedgerAsync(Acme);
+
+        Assert.True((await (await StartAsync(Mode.InProcess, First)).SubmitAsync(Acme, Pay("fee", to: "fees"))).IsNew);
+    }
+
+    [Theory]
+    [InlineData(Mode.InProcess)]
+    [InlineData(Mode.OverHttp)]
+    public async Task A_sealed_ledger_gets_the_write_and_its_chart_when_it_is_undeleted(Mode mode)
     {
         await (await StartAsync(mode, First)).CreateLedgerAsync(Acme);
         await Staff.SubmitAsync(Acme, Pay("paid"));
@@ -144,34 +170,31 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
         Assert.False((await app.SubmitAsync(Acme, Pay("paid"))).IsNew);
         await AssertRefusedAsync("ledger-sealed", () => app.SubmitAsync(Acme, Pay("new")));
         await AssertRefusedAsync("ledger-sealed", () => app.CreateLedgerAsync(Acme));
-        Assert.Matches("^The ledger 'tenant-acme' cannot be given its declared chart.*ledger-sealed", Assert.Single(Warnings));
 
         await Staff.UndeleteLedgerAsync(Acme);
         Assert.True((await app.SubmitAsync(Acme, Pay("fee", to: "fees"))).IsNew);
     }
 
     [Fact]
-    public async Task A_chart_that_waits_for_an_upgrade_is_tried_again_only_after_a_pause()
-    {
-        var time = new FakeTimeProvider();
-        await (await StartAsync(Mode.InProcess, First)).CreateLedgerAsync(Acme);
-        var app = await StartAsync(Mode.OverHttp, Second, time);
-        _intercept = request => request == "PUT chart" ? ProblemOf(HttpStatusCode.Conflict, ProblemCodes.UpgradeIncomplete) : null;
-
-        await app.SubmitAsync(Acme, Pay("one"));
-        await app.SubmitAsync(Acme, Pay("two"));
-        Assert.Equal(["GET chart", "PUT chart", "POST transactions", "POST transactions"], _requests);
-
-        _intercept = _ => null;
-        time.Advance(TimeSpan.FromSeconds(10));
-        Assert.True((await app.SubmitAsync(Acme, Pay("three", to: "fees"))).IsNew);
-    }
-
-    [Fact]
-    public async Task A_key_that_may_not_set_the_chart_writes_anyway_and_asks_only_once()
+    public async Task A_key_that_may_not_set_a_changed_chart_sends_no_write_until_the_ledger_has_it()
     {
         await (await StartAsync(Mode.InProcess, First)).CreateLedgerAsync(Acme);
         var app = await StartAsync(Mode.OverHttp, Second);
+        _intercept = request => request == "PUT chart" ? ProblemOf(HttpStatusCode.Forbidden, "forbidden") : null;
+
+        await AssertRefusedAsync("ledger-conflict", () => app.SubmitAsync(Acme, Pay("one")));
+        Assert.Equal(["GET chart", "PUT chart"], _requests);
+
+        await (await StartAsync(Mode.InProcess, Second)).CreateLedgerAsync(Acme);
+        Assert.True((await app.SubmitAsync(Acme, Pay("one"))).IsNew);
+    }
+
+    [Fact]
+    public async Task A_key_that_may_not_record_the_declaration_writes_if_the_ledger_has_its_rules()
+    {
+        await Staff.CreateLedgerAsync(Acme);
+        await Staff.SetChartAsync(Acme, First.Chart!);
+        var app = await StartAsync(Mode.OverHttp, First);
         _intercept = request => request == "PUT chart" ? ProblemOf(HttpStatusCode.Forbidden, "forbidden") : null;
 
         await app.SubmitAsync(Acme, Pay("one"));
@@ -251,16 +274,18 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_new_tenant_whose_chart_the_format_forbids_is_not_reported_as_ready()
+    public async Task The_routes_refuse_an_edit_before_the_first_write_and_a_write_under_a_conflicting_chart()
     {
-        var app = await StartAsync(Mode.OverHttp, First);
-        _intercept = request => request == "PUT chart" ? ProblemOf(HttpStatusCode.Conflict, ProblemCodes.UpgradeIncomplete) : null;
+        var other = LedgerName.Parse("tenant-other");
+        await using var app = await TestApplication.StartAsync(
+            services => services.AddSynodLedger(_data).DeclareSynodLedgers("tenant-", First));
+        await app.OverHttp.CreateLedgerAsync(Acme);
+        await app.OverHttp.CreateLedgerAsync(other);
+        await app.OverHttp.DeclareChartAsync(other, [Bank], revision: 0, declaration: null);
 
-        var failure = await Assert.ThrowsAsync<SynodOutcomeUnknownException>(() => app.CreateLedgerAsync(Acme));
-
-        Assert.Equal(ProblemCodes.UpgradeIncomplete, Assert.IsType<SynodProblemException>(failure.InnerException).Problem.Code);
-        await Staff.SetChartAsync(Acme, [Bank, Wallets]);
-        Assert.False((await app.CreateLedgerAsync(Acme)).IsNew);
+        await AssertRefusedAsync("ledger-conflict", () => app.OverHttp.SetChartAsync(Acme, [Bank]));
+        await AssertRefusedAsync("ledger-conflict", () => app.OverHttp.SubmitAsync(other, Pay("one")));
+        Assert.True((await app.OverHttp.SubmitAsync(Acme, Pay("one"))).IsNew);
     }
 
     private static SubmitTransaction Pay(string id, string to = "wallets:ada") =>
@@ -278,16 +303,11 @@ public sealed class PrefixDeclarationTests : IAsyncLifetime, IDisposable
         return (ledger.Shards, ledger.TimeZone, ledger.Together, (await Staff.ReadChartAsync(name)).Revision);
     }
 
-    private async Task<ISynodClient> StartAsync(Mode mode, LedgerDeclaration tenants, TimeProvider? time = null)
+    private async Task<ISynodClient> StartAsync(Mode mode, LedgerDeclaration tenants)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(_log);
         builder.Services.DeclareSynodLedgers("tenant-", tenants);
-        if (time is not null)
-        {
-            builder.Services.AddSingleton(time);
-        }
-
         if (mode == Mode.InProcess)
         {
             builder.Services.AddSynodTestLedger(_ledger);

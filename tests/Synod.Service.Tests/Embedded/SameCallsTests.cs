@@ -90,6 +90,8 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertSameAsync(client => client.ReadChartAsync(Shop));
         await AssertFailsSameAsync(409, "chart-changed", client => client.SetChartAsync(Shop, [], revision: 0));
         await AssertFailsSameAsync(400, "malformed-request", client => client.SetChartAsync(Shop, [new("a*")]));
+        await AssertFailsSameAsync(409, "chart-changed", client => client.DeclareChartAsync(Shop, [], revision: 0, declaration: null));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.DeclareChartAsync(Shop, [], revision: 1, new(0, "short")));
 
         // January ends 14 hours earlier in this ledger than in UTC.
         await AssertFailsSameAsync(422, "books-open", client => client.ProveClosedBalanceAsync(Shop, Ada, month));

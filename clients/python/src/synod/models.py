@@ -34,6 +34,7 @@ __all__ = [
     "BatchResults",
     "Bound",
     "Chart",
+    "ChartDeclaration",
     "ChartOptions",
     "ChartRequest",
     "ChartRule",
@@ -502,6 +503,14 @@ class ChartRule:
 
 
 @dataclass(kw_only=True, slots=True)
+class ChartDeclaration:
+    version: int
+    fingerprint: str
+    allows_edits: bool | None = None
+    replaces: list[str] | None = None
+
+
+@dataclass(kw_only=True, slots=True)
 class Chart:
     """A ledger's chart of accounts."""
 
@@ -513,6 +522,7 @@ class Chart:
     """The first rule that fits an account counts. Without rules, everything is allowed."""
     warnings: list[str] | None = None
     """A message for each rule that no account can reach; absent if there is none. Omitted if there is none."""
+    declaration: ChartDeclaration | None = None
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1239,6 +1249,10 @@ class ChartRequest:
     """The first rule that matches an account applies. Without rules, everything is allowed."""
     revision: int | None = None
     """The revision that the client has read: if the chart was changed since, this is refused."""
+    declare: ChartDeclaration | None = None
+    """The declaration to record with the chart. The .NET client sends it."""
+    release: bool | None = None
+    """True to remove the recorded declaration, when no application declares the chart any longer."""
 
 
 class ChartOptions(TypedDict, total=False):
@@ -1246,6 +1260,10 @@ class ChartOptions(TypedDict, total=False):
 
     revision: int | None
     """The revision that the client has read: if the chart was changed since, this is refused."""
+    declare: ChartDeclaration | None
+    """The declaration to record with the chart. The .NET client sends it."""
+    release: bool | None
+    """True to remove the recorded declaration, when no application declares the chart any longer."""
 
 
 @dataclass(kw_only=True, slots=True)

@@ -9,3 +9,15 @@ internal sealed record FindChart : ShardQuestion<Chart>
         return shard.Read(state => state.Chart);
     }
 }
+
+/// <summary>Reads a shard's chart of accounts together with its declaration, which only shard 0 has. The consistency is strong.</summary>
+internal sealed record FindRecordedChart : ShardQuestion<(Chart Chart, ChartDeclaration? Declaration)>
+{
+    internal override async ValueTask<(Chart Chart, ChartDeclaration? Declaration)> AnswerAsync(
+        ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
+        return shard.Read(
+            state => (state.Chart, ChartDeclaration.FromText(state.Settings.GetValueOrDefault(ChartDeclaration.SettingName)?.Value)));
+    }
+}
