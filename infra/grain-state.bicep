@@ -1,14 +1,16 @@
-// The storage account of the state of an application's grains. It is no acceptor's, so it stays when those are replaced.
+// The storage account of the state and the reminders of an application's grains. It is no acceptor's, so it stays when those are replaced.
 param name string
 param location string
 param tags object
 param siloPrincipalId string
+param backupPrincipalId string
 param isLocked bool
 
 var tableDataContributor = subscriptionResourceId(
   'Microsoft.Authorization/roleDefinitions',
   '0a9a7e1f-b9d0-4cc4-a60d-0319b160aaa3'
 )
+var tableDataReader = subscriptionResourceId('Microsoft.Authorization/roleDefinitions', '76199698-9eea-4c19-bc75-cec21354c6b6')
 
 resource account 'Microsoft.Storage/storageAccounts@2023-05-01' = {
   name: name
@@ -27,7 +29,7 @@ resource account 'Microsoft.Storage/storageAccounts@2023-05-01' = {
 resource lock 'Microsoft.Authorization/locks@2020-05-01' = if (isLocked) {
   scope: account
   name: 'synod-protect'
-  properties: { level: 'CanNotDelete', notes: 'This account holds the state of grains, which no backup has.' }
+  properties: { level: 'CanNotDelete', notes: 'This account holds the state and the reminders of grains.' }
 }
 
 resource write 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
@@ -38,6 +40,12 @@ resource write 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
     principalType: 'ServicePrincipal'
     roleDefinitionId: tableDataContributor
   }
+}
+
+resource read 'Microsoft.Authorization/roleAssignments@2022-04-01' = {
+  scope: account
+  name: guid(account.id, backupPrincipalId, tableDataReader)
+  properties: { principalId: backupPrincipalId, principalType: 'ServicePrincipal', roleDefinitionId: tableDataReader }
 }
 
 output endpoint string = 'https://${account.name}.table.${environment().suffixes.storage}'

@@ -24,6 +24,9 @@ param blobs string
 @description('The table services of the acceptors, separated by blanks.')
 param store string
 
+@description('The table service of an application\'s grain state and reminders; empty without such grains.')
+param grainStorage string = ''
+
 @description('The CPUs of a silo. A backup executes the same blocks, so it gets as much memory.')
 param siloCpus int
 
@@ -87,6 +90,7 @@ var backupTrigger = backupCron == 'off'
   ? { triggerType: 'Manual', manualTriggerConfig: oneReplica }
   : { triggerType: 'Schedule', scheduleTriggerConfig: { ...oneReplica, cronExpression: backupCron } }
 var storeArgs = flatten(map(split(store, ' '), tables => ['--store', tables]))
+var grainArgs = empty(grainStorage) ? [] : ['--grain-storage', grainStorage]
 var placeArgs = ['-o', 'azure://backups/${backupFolder}', '--blobs', blobs]
 
 resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
@@ -109,7 +113,7 @@ resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
         {
           name: 'backup'
           image: image
-          args: ['backup', ...storeArgs, '--service-id', serviceId, ...placeArgs]
+          args: ['backup', ...storeArgs, ...grainArgs, '--service-id', serviceId, ...placeArgs]
           env: [{ name: 'AZURE_CLIENT_ID', value: backupIdentity.properties.clientId }]
           resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
         }

@@ -20,6 +20,7 @@ param backupFolder = empty(folder) ? 'ledgers' : folder
 param backupIdentityName = readEnvironmentVariable('SYNOD_BACKUP_IDENTITY_NAME')
 param blobs = readEnvironmentVariable('SYNOD_BLOBS')
 param store = readEnvironmentVariable('SYNOD_STORE')
+param grainStorage = readEnvironmentVariable('SYNOD_GRAIN_STORAGE', '')
 param serviceId = empty(service) ? 'synod' : service
 param environmentName = readEnvironmentVariable('AZURE_ENV_NAME')
 param containerAppsEnvironmentName = readEnvironmentVariable('AZURE_CONTAINER_APPS_ENVIRONMENT_NAME')

@@ -116,6 +116,7 @@ module grainState 'grain-state.bicep' = if (hasGrains) {
     location: location
     tags: tags
     siloPrincipalId: identity.outputs.principalId
+    backupPrincipalId: backupIdentity.outputs.principalId
     isLocked: isLocked
   }
 }

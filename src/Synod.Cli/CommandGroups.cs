@@ -40,7 +40,7 @@ internal static class CommandGroups
         [
             new BackupCommand().Build(options), RestoreCommand.Build(options), new MendCommand().Build(options),
             PromoteCommand.Build(options), new StoreCommands().Build(options), new IndexCommands().Build(options),
-            DeleteOldIndexCommand.Build(options),
+            DeleteOldIndexCommand.Build(options), GrainStorageCommands.Build(options),
         ]),
         ("Tools", [ConsoleCommand.Build(options), BenchCommand.Build(options), CompletionCommand.Build(options)]),
     ];

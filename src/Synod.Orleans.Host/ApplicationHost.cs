@@ -4,6 +4,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Storage;
 using Synod.Gateway;
+using Synod.Ledger;
 using Synod.Orleans;
 
 namespace Synod.Silo;
@@ -16,6 +17,7 @@ namespace Synod.Silo;
 internal sealed class ApplicationHost : ISiloHosts
 {
     private readonly SiloProgram.Application _program;
+    private readonly IClusterKind _kind;
     private readonly TextWriter _output;
     private readonly StartingServer _starting;
     private readonly WebApplication _app;
@@ -28,6 +30,7 @@ internal sealed class ApplicationHost : ISiloHosts
     public ApplicationHost(SiloProgram.Application program, SiloOptions options, IClusterKind kind, GatewayHost host, TextWriter output)
     {
         _program = program;
+        _kind = kind;
         _output = output;
         _starting = new StartingServer(host);
 
@@ -46,7 +49,8 @@ internal sealed class ApplicationHost : ISiloHosts
         {
             _grainState = IGrainStateStore.Of(options.GrainStorage ?? throw new SiloStartException(
                 "--grain-storage or SYNOD_GRAIN_STORAGE is missing. It names the place for the state of the application's grains."));
-            builder.UseOrleans(_grainState.AddAsDefault);
+            builder.UseOrleans(_grainState.AddTo);
+            AliasBinder.AddTo(builder.Services, writesAliases: !(options.MaxFormat < StoreFeature.HashedGrainRow.Format));
         }
 
         _starting.AddLastTo(builder.Services);
@@ -73,7 +77,7 @@ internal sealed class ApplicationHost : ISiloHosts
         await _starting.ListenAsync(Services.GetRequiredService<ILedgerService>());
         if (_grainState is not null)
         {
-            await _grainState.PrepareAsync(_output.WriteLine, cancellationToken);
+            await _grainState.PrepareAsync(_kind.ServiceId, _kind.Store.BackupNote!, _output.WriteLine, cancellationToken);
         }
 
         await _app.StartAsync(cancellationToken);

@@ -83,8 +83,7 @@ internal sealed class SiloSettings
 
     private readonly Option<string?> _grainStorage = Make.Text(
         "--grain-storage", "CONNECTION",
-        "Store the state of the application's grains in Azure tables or at a postgres:// URL, in the forms of --store. "
-        + "No backup of the ledgers contains it.");
+        "Store the state and the reminders of the application's grains in Azure tables or at a postgres:// URL, in the forms of --store.");
 
     /// <summary>All options of <c>synod silo</c>.</summary>
     public IReadOnlyList<Option> All =>

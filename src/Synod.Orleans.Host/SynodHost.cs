@@ -8,7 +8,7 @@ public static class SynodHost
 {
     /// <summary>
     /// Runs <c>synod silo</c> with the application's grains, services and routes, until SIGTERM or Ctrl+C. The host sets up Orleans, the
-    /// ledger, <c>ISynodClient</c>, the default grain storage, the web server, logging and telemetry.
+    /// ledger, <c>ISynodClient</c>, the default grain storage, reminders, the web server, logging and telemetry.
     /// </summary>
     /// <param name="args">The options of <c>synod silo</c>, and <c>--grain-storage</c>. Each also has a <c>SYNOD_*</c> variable.</param>
     /// <param name="configureBuilder">

@@ -16,6 +16,7 @@ namespace Synod.Orleans.Testing;
 /// </remarks>
 internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, IConfigurationSource
 {
+    private readonly MemoryReminderTable _reminders = new();
     private MemoryStore? _store;
 
     /// <summary>Gives a silo the ledger on this store, whatever store the silo's own configuration names.</summary>
@@ -31,6 +32,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
 
         // A test may register a fake clock by itself. On one that is far from the real time, a second silo would not join.
         silo.Services.TryAddKeyedSingleton(TimeProviderNames.Membership, TimeProvider.System);
+        silo.AddReminders().Services.TryAddSingleton<IReminderTable>(_reminders);
         PrivateGateway.AddTo(silo);
         silo.Services.TryAddSingleton<ISynodClient>(services => PrivateGateway.CreateClient(services, options: null));
     }

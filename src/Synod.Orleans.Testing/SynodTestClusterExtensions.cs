@@ -6,7 +6,7 @@ namespace Orleans.TestingHost;
 /// <remarks>
 /// Each cluster gets an empty store in memory, which all its silos share, also those that are started later. A silo that is killed loses
 /// nothing that was acknowledged. If the silos' own configuration calls <c>AddSynodLedger</c>, the store in memory replaces the one
-/// that it names. Silos and client get an <c>ISynodClient</c>.
+/// that it names. Silos and client get an <c>ISynodClient</c>. Reminders are in memory too, and outlive every silo.
 /// </remarks>
 public static class SynodTestClusterExtensions
 {

@@ -16,6 +16,10 @@ public interface INotebook : IGrainWithStringKey
     [Alias("tick")]
     Task AwaitTimerAsync();
 
+    /// <summary>Returns when a reminder of the grain has fired, with the name of that call's caller.</summary>
+    [Alias("remind")]
+    Task<string?> AwaitReminderAsync();
+
     /// <summary>The names in the request context of this call.</summary>
     [Alias("context")]
     Task<string[]> ReadContextAsync();

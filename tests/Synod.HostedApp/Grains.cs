@@ -1,13 +1,15 @@
 using Orleans.Concurrency;
 using Orleans.Metadata;
 using Synod.Client;
+using Synod.Grains;
 using Synod.Ledger;
 
 namespace Synod.HostedApp;
 
 [Reentrant, Announced]
-public sealed class NotebookGrain([PersistentState("notes")] IPersistentState<Notes> notes) : Grain, INotebook
+public sealed class NotebookGrain([PersistentState("notes")] IPersistentState<Notes> notes) : Grain, INotebook, IRemindable
 {
+    private readonly TaskCompletionSource<string?> _reminded = new();
     private KeyValuePair<string, object>[] _contextOfActivation = [];
 
     public override Task OnActivateAsync(CancellationToken cancellationToken)
@@ -32,6 +34,17 @@ public sealed class NotebookGrain([PersistentState("notes")] IPersistentState<No
         using var timer = this.RegisterGrainTimer(() => Task.FromResult(ticked.TrySetResult()), TimeSpan.Zero, Timeout.InfiniteTimeSpan);
         await ticked.Task;
     }
+
+    public async Task<string?> AwaitReminderAsync()
+    {
+        var reminder = await this.RegisterOrUpdateReminder("soon", TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        var caller = await _reminded.Task;
+        await this.UnregisterReminder(reminder);
+        return caller;
+    }
+
+    public Task ReceiveReminder(string reminderName, TickStatus status) =>
+        Task.FromResult(_reminded.TrySetResult(GrainCaller.Current?.Name));
 
     public Task<string[]> ReadContextAsync() => Task.FromResult(RequestContext.Keys.ToArray());
 

@@ -15,6 +15,7 @@ static void ConfigureBuilder(WebApplicationBuilder builder)
 
     // A named storage, as streams need one, must leave the default storage to the host.
     builder.UseOrleans(silo => silo.AddMemoryGrainStorage("PubSubStore"));
+    builder.Services.Configure<ReminderOptions>(reminders => reminders.MinimumReminderPeriod = TimeSpan.FromSeconds(1));
     switch (builder.Configuration["VARIANT"])
     {
         case "open-grains":

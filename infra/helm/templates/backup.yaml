@@ -66,6 +66,14 @@ spec:
                 - backup
                 {{- if $postgres }}
                 {{- include "synod.postgresArgs" . | trim | nindent 16 }}
+                {{- /* The job saves the grain storage that the silos' arguments name. */}}
+                {{- $before := "" }}
+                {{- range .Values.args }}
+                {{- if or (hasPrefix "--grain-storage" (toString .)) (eq $before "--grain-storage") }}
+                - {{ quote . }}
+                {{- end }}
+                {{- $before = toString . }}
+                {{- end }}
                 {{- else }}
                 - --data
                 - /app/data

@@ -278,6 +278,9 @@ internal sealed record BackupReport(int Shards, long Entries, long Copied, int I
     /// <summary>Retained objects that may hold erased metadata; null for none.</summary>
     public IReadOnlyList<string>? NotErased { get; init; }
 
+    /// <summary>Describes the copy of the application's grain storage that a backup has made; null for none.</summary>
+    public string? GrainStorage { get; init; }
+
     /// <summary>Where the shards end, after a restore to a point in time.</summary>
     public IReadOnlyList<RestoredEnd>? Ends { get; init; }
 }

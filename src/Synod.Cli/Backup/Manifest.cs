@@ -52,11 +52,19 @@ internal sealed record Manifest(
     /// <summary>The id of the signing key that the operator has declared to keep elsewhere; null for none.</summary>
     public string? KeyKeptElsewhere { get; init; }
 
+    /// <summary>The copies of the application's grain storage, oldest first; null for none.</summary>
+    public IReadOnlyList<GrainCopy>? Grains { get; init; }
+
+    /// <inheritdoc cref="Cli.GrainOutcome"/>
+    public GrainOutcome? GrainOutcome { get; init; }
+
     /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
     internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
         ? $"The backup's API keys date from {Timestamp.From(renewed)}, because later runs could not save them. "
             + "Keys that were revoked since then work again after an import, and newer keys are missing."
         : null;
+
+    private IEnumerable<ListedObject> GrainParts => (Grains ?? []).SelectMany(copy => copy.Parts);
 
     /// <summary>Reads a place's manifest with its entity tag; null if the place has no backup.</summary>
     /// <exception cref="CliException">It is damaged, lost or of a later format.</exception>
@@ -84,7 +92,10 @@ internal sealed record Manifest(
 
     /// <summary>The names of all objects that it lists.</summary>
     public HashSet<string> ObjectNames() =>
-        [.. Chains.SelectMany(chain => chain.Objects).Concat(Pages ?? []).Append(Access).OfType<ListedObject>().Select(one => one.Name)];
+    [
+        .. Chains.SelectMany(chain => chain.Objects).Concat(Pages ?? []).Append(Access).OfType<ListedObject>().Select(one => one.Name),
+        .. GrainParts.Select(part => part.Name),
+    ];
 
     public byte[] Encode()
     {
@@ -151,6 +162,7 @@ internal sealed record Manifest(
             var manifest = json.Deserialize(ManifestJson.Default.Manifest)!;
             var isValid = AreDistinct(manifest.Chains) && manifest.Chains.All(chain => chain.IsValid)
                 && (manifest.Access is null || ObjectName.Parse(manifest.Access.Name)?.Kind == ObjectName.Access)
+                && manifest.GrainParts.All(part => ObjectName.Parse(part.Name)?.Kind == ObjectName.Grains)
                 && (manifest.Pages?.All(page => ObjectName.Parse(page.Name)?.Kind == ObjectName.Page) ?? manifest.Version < PagedVersion);
             return isValid ? manifest : null;
         }

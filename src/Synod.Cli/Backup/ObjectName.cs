@@ -12,6 +12,7 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
     public const string State = "state";
     public const string InDoubt = "in-doubt";
     public const string Access = "access";
+    public const string Grains = "grains";
     public const string Page = "page";
 
     /// <summary>Null for a name of another form.</summary>
@@ -33,6 +34,7 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
         $"{PrefixOf(Shard.Ledger)}{Shard.Number}/{First}-{Last}.{Generation}-{RandomNumberGenerator.GetHexString(16, true)}.{Kind}";
 
     [GeneratedRegex(
-        @"^chains/([^/]+)/([0-9]{1,9})/([0-9]{1,18})-([0-9]{1,18})\.([0-9]{1,18})-[0-9a-f]{16}\.(blocks|state|in-doubt|access|page)\z")]
+        @"^chains/([^/]+)/([0-9]{1,9})/([0-9]{1,18})-([0-9]{1,18})\.([0-9]{1,18})-[0-9a-f]{16}"
+        + @"\.(blocks|state|in-doubt|access|grains|page)\z")]
     private static partial Regex Form();
 }

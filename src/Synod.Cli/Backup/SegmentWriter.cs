@@ -72,6 +72,9 @@ internal sealed partial class SegmentWriter : IBackupTarget
     /// <summary>Saves the callers' keys; null to leave them as they are.</summary>
     public SavedKeys? Keys { get; init; }
 
+    /// <summary>The grain storage as it was read before this run; null to leave its copies as they are.</summary>
+    public SavedGrains? Grains { get; init; }
+
     /// <summary>The databases that may lack commits. With any, the next run reads the same change rows again.</summary>
     public IEnumerable<string> Losses { get; init; } = [];
 
@@ -114,6 +117,12 @@ internal sealed partial class SegmentWriter : IBackupTarget
         if (!run.IsOfThisStore)
         {
             return (run, null);
+        }
+
+        // After a fault, a ledger may be older than the state of its grains.
+        if (run.Faults.Count == 0 && Grains is not null)
+        {
+            _manifest = Grains.AddTo(_manifest, this);
         }
 
         return (run, Commit(completed: run.Faults.Count == 0 ? began : null));

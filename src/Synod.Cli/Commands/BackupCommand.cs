@@ -12,6 +12,7 @@ internal sealed class BackupCommand
 {
     private readonly TablesOption _tables = new();
     private readonly ObjectStoreOptions _places = new();
+    private readonly GrainStorageOptions _grains = GrainStorageOptions.OfBackup();
 
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR", "The data directory to back up. Its server may be running.", Parsed.Path);
@@ -42,7 +43,7 @@ internal sealed class BackupCommand
         "backup", "Back up a store's ledgers and API keys to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
         _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _segments, _every,
-        _withKey, _key, _keyKeptElsewhere, _withAccess, VerifyBackupCommand.Build(options),
+        _withKey, _key, _keyKeptElsewhere, _withAccess, _grains.Place, _grains.Without, VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage(
@@ -161,6 +162,7 @@ internal sealed class BackupCommand
             AreOfReplica = location.IsReplica,
             MayHaveLockedSource = location.MayHaveLockedSource,
         };
+        using var grains = await _grains.SaveAsync(session, reader, session.Get(_tables.Stores) ?? []);
         var (run, swept) = await session.Output.WithProgressAsync("backup", 0, progress => new SegmentWriter(place, session.Host.Clock)
         {
             SigningKey = key,
@@ -168,6 +170,7 @@ internal sealed class BackupCommand
             AreKeysKeptElsewhere = session.Get(_keyKeptElsewhere),
             StoreOrigin = reader.Origin,
             Keys = keys,
+            Grains = grains,
             Losses = reader.Losses,
             Progress = progress,
         }.BackUpAsync(store, began, session.Cancel));
@@ -194,8 +197,10 @@ internal sealed class BackupCommand
             .. Lacks("the signing key", key.Failure),
             .. Lacks("a member's key", members.Failure),
             .. Lacks("the current API keys", keys.Failure),
+            .. Lacks("the current grain state", grains.Failure),
         ];
-        return await ReportAsync(session, reader.BackupNote, began, run.Report, swept, missing);
+        var report = run.Report with { GrainStorage = grains.Copy?.ToString() };
+        return await ReportAsync(session, reader.BackupNote, began, report, swept, missing);
 
         string[] Lacks(string part, string? why) =>
             why is null ? [] : [$"The backup in '{place.Location}' has the ledgers, but not {part}. {why}"];

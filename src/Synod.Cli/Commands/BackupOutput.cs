@@ -9,6 +9,7 @@ internal static class BackupOutput
             ("shards", Texts.Number(report.Shards)), ("entries", Texts.Number(report.Entries)),
             ("blocks copied", Texts.Number(report.Copied)),
             ("blocks in doubt", report.InDoubt > 0 ? Texts.Number(report.InDoubt) : null),
+            ("grain storage", report.GrainStorage),
             .. (report.Ends ?? []).Select(end => (end.Shard, (string?)$"ends with block {end.Height} of {end.Time}")),
         ]));
 }

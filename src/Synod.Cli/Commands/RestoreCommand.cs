@@ -33,9 +33,11 @@ internal static class RestoreCommand
         };
         var maxFormat = FormatOptions.MaxFormat(
             "Give the new store at most this format, and refuse a backup that needs more: 11 for version 1.10. Default: the newest.");
+        var grainStorage = GrainStorageOptions.OfRestore();
         var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes, or a database.")
         {
             data, tables.Stores, tables.ServiceId, acceptors, keys.File, keys.Passphrase, keys.Lost, replace, maxFormat,
+            grainStorage.Place, grainStorage.Without,
         };
         var scope = new RestoreScope();
         scope.AddTo(command);
@@ -59,6 +61,7 @@ internal static class RestoreCommand
             var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
             keys.Check(session, session.Get(replace), isDirectory: path is not null, isOnNodes: machine is not null);
             using var source = scope.Open(session, session.Get(replace), setback);
+            await using var grains = await grainStorage.PrepareAsync(session, scope, source.Segments?.Commit, tables, session.Get(replace));
             using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
@@ -69,7 +72,7 @@ internal static class RestoreCommand
             var written = machine is not null ? await ToMachineAsync(run, source.Lock, machine with { MaxFormat = max }, begun, session)
                 : path is not null
                     ? await ToDirectoryAsync(run, source.Lock, StoreFormats.OfNewStore(max), path, count, original, begun, session)
-                : await ToTablesAsync(run, source.Lock, max, tables.Require(session), count, keyFile!, original, begun, session);
+                : await ToTablesAsync(run, source.Lock, max, tables.Require(session), count, keyFile!, original, begun, grains, session);
             keys.Finish(session, source, session.Get(replace), machine is null ? path : null);
             var store = session.Has(data) ? "--data DIR" : "--store CONNECTION";
             WriteNotes(session, begun, source.Lock.Describe(store, isOnNodes: machine is not null), audit.Session.Damage);
@@ -209,7 +212,7 @@ internal static class RestoreCommand
 
     private static async Task<long> ToTablesAsync(
         RestoreRun run, RestoredLock access, int? maxFormat, StoreOnTables tables, int acceptors, string key, OriginalKey? original,
-        Timeline? begun, CommandSession session)
+        Timeline? begun, GrainRestore? grains, CommandSession session)
     {
         if (original is null && File.Exists(key))
         {
@@ -237,6 +240,12 @@ internal static class RestoreCommand
             var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests, session.Cancel);
             await RestoredHeads.WriteAsync(session, store.Sets, run.Heads);
             await access.WriteAsync(store.Access, session.Cancel);
+            if (grains is not null)
+            {
+                await grains.WriteAsync(session);
+                await store.BackupNote.WriteGrainStorageAsync(grains.Address, session.Cancel);
+            }
+
             await store.EndRestoreAsync(session.Cancel);
             if (store.Home is not null && store.Acceptors.DistinctBy(one => one.Endpoint).Count() > 1)
             {

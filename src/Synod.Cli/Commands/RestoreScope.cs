@@ -16,13 +16,15 @@ internal sealed class RestoreScope
     };
 
     private readonly Option<Timestamp?> _until = Parsed.Option<Timestamp?>(
-        "--until", "TIME", "Restore the ledgers as they were at this time: RFC 3339 with an offset.",
-        text => Timestamp.TryParse(text, out var time) && text is [.., 'Z' or 'z'] or [.., '+' or '-', _, _, ':', _, _]
-            ? time
-            : throw new FormatException("Use a time with an offset or Z, such as 2026-03-01T10:42:00+01:00."));
+        "--until", "TIME", "Restore the ledgers as they were at this time: RFC 3339 with an offset.", ParseTime);
 
     private readonly Option<LedgerName[]> _ledgers = Parsed.Options(
         "--ledger", "NAME", "Restore only this ledger, into a copy. Repeatable.", LedgerName.Parse);
+
+    public static Timestamp? ParseTime(string text) =>
+        Timestamp.TryParse(text, out var time) && text is [.., 'Z' or 'z'] or [.., '+' or '-', _, _, ':', _, _]
+            ? time
+            : throw new FormatException("Use a time with an offset or Z, such as 2026-03-01T10:42:00+01:00.");
 
     public void AddTo(Command command)
     {
@@ -45,6 +47,18 @@ internal sealed class RestoreScope
         using var place = _places.Open(session, session.Get(_place));
         return new RestoreSource(
             place, session.Get(_ledgers) ?? [], session.Get(_cut) ? warning => session.Output.Note("Warning: " + warning) : null);
+    }
+
+    /// <summary>Downloads the copy of the grain storage that fits the restored ledgers.</summary>
+    public async Task<GrainRestore> PrepareGrainsAsync(CommandSession session, Manifest? commit, string connection, string serviceId)
+    {
+        if (session.Has(_ledgers))
+        {
+            throw CliException.Usage("--ledger cannot be combined with --grain-storage: the grain state is that of all ledgers.");
+        }
+
+        using var place = _places.Open(session, session.Get(_place));
+        return await GrainRestore.PrepareAsync(session, place, commit, connection, serviceId, session.Get(_until));
     }
 
     /// <summary>Audits and cuts the backup. The ends are null without <c>--until</c>.</summary>

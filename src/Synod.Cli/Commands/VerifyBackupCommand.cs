@@ -51,6 +51,7 @@ internal static class VerifyBackupCommand
             {
                 SigningKey = hasSigningKey switch { true => "saved", false => "absent", null => "unchecked" },
                 ApiKeys = apiKeys is null ? "absent" : "saved",
+                GrainStorage = GrainRestore.Verify(session, place, source.Segments?.Commit),
                 MemberKeys = [.. source.MemberKeys.Select(file => Path.GetFileName(file))],
                 IsKeyKeptElsewhere = isKeptElsewhere,
                 IsRestorable = hasSigningKey == true && hasApiKeys && !source.IsPartial,
@@ -66,6 +67,7 @@ internal static class VerifyBackupCommand
                 }),
                 ("member keys", report.MemberKeys.Count > 0 ? "saved: " + string.Join(", ", report.MemberKeys) : null),
                 ("API keys", Describe(apiKeys, isOfReplica)),
+                ("grain storage", report.GrainStorage),
                 ("result", ResultOf(source.IsPartial, hasSigningKey, hasApiKeys))));
         });
     }
@@ -146,6 +148,9 @@ internal sealed record VerifiedBackup(int Shards, long Entries, string? Complete
 
     /// <summary>True if the operator has declared that a copy of the present signing key is in another place.</summary>
     public required bool IsKeyKeptElsewhere { get; init; }
+
+    /// <summary>Describes the newest copy of the application's grain storage; null if the service has none.</summary>
+    public string? GrainStorage { get; init; }
 
     /// <summary>True if the backup alone brings back the ledgers of a complete run, the signing key and the API keys.</summary>
     public required bool IsRestorable { get; init; }

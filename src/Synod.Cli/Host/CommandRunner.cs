@@ -61,7 +61,7 @@ internal static class CommandRunner
         {
             return output.Fail(ExitCode.Unavailable, exception.Message);
         }
-        catch (Exception exception) when (exception is AcceptorChangeException or KeyRefusedException)
+        catch (Exception exception) when (exception is AcceptorChangeException or KeyRefusedException or GrainStateException)
         {
             return output.Fail(ExitCode.Refused, exception.Message);
         }

@@ -79,5 +79,8 @@ internal sealed record StoreReader(AuditedStore Store, IAccessStore Keys, IBacku
     /// <summary>The prefix of the origins under which the store signs; null for a read replica or nodes, which are never a copy.</summary>
     public string? Origin { get; init; }
 
+    /// <summary>The service id of a store on tables; null for a directory.</summary>
+    public string? ServiceId { get; init; }
+
     public ValueTask DisposeAsync() => Files?.DisposeAsync() ?? default;
 }

@@ -59,6 +59,7 @@ internal sealed class StoreOnTables(CommandSession owner, string[] connections, 
         {
             Losses = tables.ServiceWarnings,
             Origin = tables.Origin,
+            ServiceId = tables.ServiceId,
         };
     }
 

@@ -18,6 +18,9 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A new webhook, or a new URL of one.</summary>
     public static StoreFeature EncryptedUrl { get; } = new(StoreFormats.WithEncryptedUrls, "the encrypted URL of a webhook");
 
+    /// <summary>Grain state in a row that is found by the hash of its key.</summary>
+    public static StoreFeature HashedGrainRow { get; } = new(StoreFormats.WithHashedGrainRows, "grain state in a row under its key's hash");
+
     /// <summary>A posting that takes from an account past its overdraft, and gives it more.</summary>
     internal static StoreFeature LoweredDebt { get; } =
         new(StoreFormats.WithLoweredDebts, "a transaction that takes from an account in debt and gives it more");

@@ -36,6 +36,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs decrypt the URL of a webhook.</summary>
     internal const int WithEncryptedUrls = 12;
 
+    /// <summary>The first format whose programs look for a grain's state under the hash of its key.</summary>
+    internal const int WithHashedGrainRows = 12;
+
     /// <summary>The first format whose programs know member lists of version 3.</summary>
     internal const int WithThirdMemberList = 12;
 

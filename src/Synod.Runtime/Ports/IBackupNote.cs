@@ -23,4 +23,13 @@ public interface IBackupNote
     /// <summary>Replaces the warning about a backup run's unfinished work; null clears it.</summary>
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask WriteWarningAsync(string? warning, CancellationToken cancellationToken) => default;
+
+    /// <summary>Reads the address of the application's grain storage, which a backup must save too; null if there is none.</summary>
+    /// <exception cref="StoreException">It cannot be read now.</exception>
+    ValueTask<string?> ReadGrainStorageAsync(CancellationToken cancellationToken) => default;
+
+    /// <summary>Replaces the address of the application's grain storage; null clears it. It must have no secret.</summary>
+    /// <exception cref="StoreException">It may or may not have been replaced.</exception>
+    ValueTask WriteGrainStorageAsync(string? address, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Only a store on tables or PostgreSQL has a grain storage.");
 }

@@ -24,6 +24,20 @@ internal sealed class MajorityBackupNote(StoreAccounts accounts) : IBackupNote
         await accounts.WriteAsync((tables, token) => tables.BackupNote.WriteRevisionAsync(number + 1, warning, token), cancellationToken);
     }
 
+    public async ValueTask<string?> ReadGrainStorageAsync(CancellationToken cancellationToken) =>
+        (await ReadGrainRevisionAsync(cancellationToken)).Address;
+
+    public async ValueTask WriteGrainStorageAsync(string? address, CancellationToken cancellationToken)
+    {
+        var (number, _) = await ReadGrainRevisionAsync(cancellationToken);
+        await accounts.WriteAsync(
+            (tables, token) => tables.BackupNote.WriteGrainRevisionAsync(number + 1, address, token), cancellationToken);
+    }
+
+    private async Task<(long Number, string? Address)> ReadGrainRevisionAsync(CancellationToken cancellationToken) =>
+        (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadGrainRevisionAsync(token), cancellationToken))
+        .MaxBy(revision => revision.Number);
+
     private async Task<(long Number, string? Warning)> ReadRevisionAsync(CancellationToken cancellationToken) =>
         (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadRevisionAsync(token), cancellationToken))
         .MaxBy(revision => revision.Number);

@@ -101,6 +101,18 @@ public sealed class ChartTests : IDisposable
         });
     }
 
+    [TheoryIf(Has.Kubernetes)]
+    [InlineData("--log,json,--grain-storage,@grains,--open", "--grain-storage @grains -o ")]
+    [InlineData("--grain-storage=@grains,--open", "--grain-storage=@grains -o ")]
+    public async Task The_backup_job_saves_the_grain_storage_of_the_silos(string arguments, string expected)
+    {
+        var chart = await Chart.RenderAsync("--set", Silos, "--set", $"args={{{arguments}}}");
+
+        var job = chart.SpecOf("CronJob").Items("jobTemplate.spec.template.spec.containers").Single();
+
+        Assert.Contains($"/postgres/c {expected}", string.Join(' ', job.Words("args")), StringComparison.Ordinal);
+    }
+
     [FactIf(Has.Kubernetes | Has.Postgres)]
     [Trait("Tier", "Long")]
     public async Task The_commands_of_silos_and_of_their_backup_work_on_Postgres()

@@ -4,18 +4,22 @@ using Microsoft.Extensions.Hosting;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>A process of tests/Synod.HostedApp, an application on <c>SynodHost</c>.</summary>
+/// <summary>A process of tests/Synod.HostedApp or of the template's silo: an application on <c>SynodHost</c>.</summary>
 internal sealed class HostedSilo : IAsyncDisposable
 {
     private readonly string _gatewayPort = Ports.Free();
 
     /// <param name="variant">One of the variants in its Program.cs, or an empty text.</param>
     public HostedSilo(string variant, params string[] options)
+        : this(arguments => Command(variant, arguments), options)
+    {
+    }
+
+    private HostedSilo(Func<string[], ProcessStartInfo> command, string[] options)
     {
         var url = $"http://127.0.0.1:{Ports.Free()}";
         Http = new HttpClient { BaseAddress = new Uri(url), Timeout = Timeout.InfiniteTimeSpan };
-        Process = ServerProcess.Start(Command(
-            variant,
+        Process = ServerProcess.Start(command(
             ["--urls", url, "--advertise", "127.0.0.1", "--silo-port", Ports.Free(), "--gateway-port", _gatewayPort, .. options]));
     }
 
@@ -34,6 +38,16 @@ internal sealed class HostedSilo : IAsyncDisposable
     public static async Task<HostedSilo> StartAsync(string variant, params string[] options)
     {
         var silo = new HostedSilo(variant, options);
+        await silo.Process.Heard;
+        return silo;
+    }
+
+    public static ProcessStartInfo ShopCommand(string[] options) => ServerProcess.Program(
+        Path.Combine(Checkout.Root, "templates", "synod", "Shop.Silo", "bin", Checkout.Configuration, "net10.0", "Shop.Silo.dll"), options);
+
+    public static async Task<HostedSilo> StartShopAsync(string[] options)
+    {
+        var silo = new HostedSilo(ShopCommand, options);
         await silo.Process.Heard;
         return silo;
     }

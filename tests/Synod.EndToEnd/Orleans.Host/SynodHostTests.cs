@@ -132,6 +132,18 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
         Assert.DoesNotContain("sesame", error, StringComparison.Ordinal);
     }
 
+    [TheoryIf(Has.Azurite | Has.Postgres)]
+    [InlineData(GrainBackend.Tables)]
+    [InlineData(GrainBackend.Postgres)]
+    public async Task A_reminder_fires_without_a_caller_although_grains_need_a_key(string kind)
+    {
+        await using var grains = await GrainBackend.StartAsync(kind);
+        await using var silo = await HostedSilo.StartAsync("", [.. Store, .. FirstKey, "--grain-storage", grains.Connection]);
+        using var app = await silo.ConnectAsync(Key);
+
+        Assert.Null(await Notebook(app, "a").AwaitReminderAsync());
+    }
+
     [FactIf(Has.Azurite)]
     public async Task Nodes_refuse_its_grains_before_they_write_anything()
     {

@@ -91,7 +91,10 @@ public sealed class AzureDeploymentTests(PackageFeed feed, ITestOutputHelper log
         var resources = await BicepSnapshot.OfEnvironmentAsync(
             _app["infra"], new() { ["environmentName"] = "bank", ["location"] = "westeurope", ["principalId"] = "me" });
         Assert.Equal(
-            ["Microsoft.Authorization/locks", "Microsoft.Authorization/roleAssignments", "Microsoft.Storage/storageAccounts"],
+            [
+                "Microsoft.Authorization/locks", "Microsoft.Authorization/roleAssignments", "Microsoft.Authorization/roleAssignments",
+                "Microsoft.Storage/storageAccounts",
+            ],
             resources.Where(one => one.Text("id")!.Contains("/stgrains")).Select(one => one.Text("type")).Order());
         return resources.Single(one => one.Text("name") == "rg-bank").Text("tags.synodApplication")!;
     }

@@ -1,0 +1,32 @@
+using Synod.Azurite;
+using Synod.Storage.AzureTables;
+
+namespace Synod.Silo.Tests;
+
+/// <summary>A server that can hold a store and a grain storage: Azurite, or PostgreSQL.</summary>
+internal sealed class GrainBackend(AzuriteServer? azurite, PostgresServer? postgres) : IAsyncDisposable
+{
+    public const string Tables = "tables";
+    public const string Postgres = "postgres";
+
+    public string Connection => azurite?.ConnectionString ?? postgres!.Url;
+
+    public static async Task<GrainBackend> StartAsync(string kind) =>
+        kind == Tables ? new(await AzuriteServer.StartAsync(), null) : new(null, await PostgresServer.CreateAsync());
+
+    public Task<string> SqlAsync(string sql) => postgres!.SqlAsync(sql);
+
+    public async Task DropGrainTablesAsync()
+    {
+        if (azurite is null)
+        {
+            await SqlAsync("drop schema synod_grains cascade");
+            return;
+        }
+
+        await TableServices.Connect(Connection).DeleteTableAsync("OrleansGrainState");
+        await TableServices.Connect(Connection).DeleteTableAsync("OrleansReminders");
+    }
+
+    public ValueTask DisposeAsync() => azurite?.DisposeAsync() ?? postgres!.DisposeAsync();
+}
