@@ -135,7 +135,7 @@ longPromise('a key whose Base64 looks like the end of a shard’s name adds no s
 longPromise('a restored server, a rewritten chain and a second history are named; one can begin anew', async ({ visit, frontOf }) => {
   const [pay, front] = [await newLedger('restored'), await frontOf(open)];
   await pay('before', '1');
-  await synod('backup', '--data', scratch('open'), '-o', scratch('backup'));
+  await synod('backup', '--data', scratch('open'), '-o', scratch('backup'), '--key-kept-elsewhere');
   await pay('after', '2');
   const page = await visit(front);
   await read(page, '/ledgers/restored');
@@ -177,7 +177,7 @@ longPromise('each of two setbacks is an alarm, and stays among the facts of the 
   let [name, server] = ['open', open];
   const setbacks = [['once', /has lost entries|has rewritten its chain/], ['twice', /signs with an unknown key/]];
   for (const [i, [next, alarm]] of setbacks.entries()) {
-    await synod('backup', '--data', scratch(name), '-o', scratch(`before-${next}`));
+    await synod('backup', '--data', scratch(name), '-o', scratch(`before-${next}`), '--key-kept-elsewhere');
     await pay(`lost-${next}`, '2', {}, server);
     await read(page, '/ledgers/set-back');
     await synod(

@@ -83,8 +83,12 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
                 + $"Name a copy of that key with --key, and {HowToKeep}";
         }
 
-        return Store?.HoldsSigningKey(signer) == true
-            ? $"The key {signer} is in the data directory, and would be lost with it. Run the backup again, and {HowToKeep}"
-            : null;
+        if (Store?.FindSigningKeyInside(signer) is not { } file)
+        {
+            return null;
+        }
+
+        var again = file == Store.SigningKeyPath ? "again" : $"again with --key {file}";
+        return $"The key {signer} is in the data directory, and would be lost with it. Run the backup {again}, and {HowToKeep}";
     }
 }

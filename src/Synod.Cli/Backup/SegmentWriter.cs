@@ -292,7 +292,8 @@ internal sealed partial class SegmentWriter : IBackupTarget
         return result;
     }
 
-    // The declaration holds for one signing key, since the operator's copy lacks the next one.
+    // The declaration holds for one signing key, since the operator's copy lacks the next one. It is not remembered for
+    // members' keys, which come and change independently.
     private void SaveSigningKeys(SavedSigningKey signingKey, string? signer)
     {
         if (AreKeysKeptElsewhere)
@@ -300,13 +301,12 @@ internal sealed partial class SegmentWriter : IBackupTarget
             _manifest = _manifest with { KeyKeptElsewhere = signer };
         }
 
-        var areKeptElsewhere = _manifest.KeyKeptElsewhere == signer;
-        if (signingKey.Renew(signer, areKeptElsewhere) is var (key, tag))
+        if (signingKey.Renew(signer, _manifest.KeyKeptElsewhere == signer) is var (key, tag))
         {
             Write(SigningKeyFile.Name, Encoding.UTF8.GetBytes(key), tag);
         }
 
-        foreach (var member in MemberKeys?.Renew(areKeptElsewhere) ?? [])
+        foreach (var member in MemberKeys?.Renew(AreKeysKeptElsewhere) ?? [])
         {
             Write(member.Name, Encoding.UTF8.GetBytes(member.Text), member.Tag);
         }

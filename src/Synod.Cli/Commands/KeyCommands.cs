@@ -156,7 +156,7 @@ internal sealed class KeyCommands
         .Does(options, async session =>
         {
             await session.Client.UpgradeKeysAsync(session.Cancel);
-            session.Output.Note("The keys are in the key log. Save them with 'synod backup --with-access'.");
+            session.Output.Note("The keys are in the key log.");
             session.Output.Result(new KeyUpgradeReport(InKeyLog: true), CliJson.Default.KeyUpgradeReport, _ => { });
         });
 

@@ -18,8 +18,10 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
     public override IReadOnlyList<string> MemberKeyPaths => [.. MemberFiles.ListKeys(path).Where(file => IsBelow(path, file))];
 
     // A server's --key may name another file of the directory.
-    public override bool HoldsSigningKey(string? id) => IsBelow(path, SigningKeyPath)
-        || Directory.EnumerateFiles(path).Any(file => Path.GetExtension(file) is ".key" or ".pem" && IsBelow(path, file) && Has(file, id));
+    public override string? FindSigningKeyInside(string? id) => IsBelow(path, SigningKeyPath)
+        ? SigningKeyPath
+        : Directory.EnumerateFiles(path, "*", new EnumerationOptions { RecurseSubdirectories = true })
+            .FirstOrDefault(file => Path.GetExtension(file) is ".key" or ".pem" && IsBelow(path, file) && Has(file, id));
 
     public override Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {

@@ -33,9 +33,9 @@ internal abstract class StoreLocation
         return NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
     }
 
-    /// <summary>True if the signing key is in the store's directory, and would be lost with it.</summary>
+    /// <summary>The signing key's file if it is in the store's directory, and would be lost with it; otherwise null.</summary>
     /// <param name="id">The id of the key that signs the list of ledgers.</param>
-    public virtual bool HoldsSigningKey(string? id) => false;
+    public virtual string? FindSigningKeyInside(string? id) => null;
 
     /// <summary>Opens the store for reading. Its service may be running.</summary>
     public abstract Task<StoreReader> ReadAsync(CancellationToken cancellationToken);

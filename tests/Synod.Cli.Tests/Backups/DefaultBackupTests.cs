@@ -64,6 +64,18 @@ public sealed class DefaultBackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_key_under_another_name_in_the_directory_is_found_and_the_advice_names_it()
+    {
+        await (await StartAsync(_scratch.Data)).DisposeAsync();
+        var key = Path.Combine(Directory.CreateDirectory(Path.Combine(_scratch.Data, "secrets")).FullName, "own.key");
+        File.Move(Path.Combine(_scratch.Data, "signing.key"), key);
+
+        await RefuseAsync(BackUp, ExitCode.Unavailable, $"--key {key}");
+
+        await RunAsync("", $"{BackUp} --key {key} {WithKey}");
+    }
+
+    [Fact]
     public async Task The_declaration_of_a_copy_holds_until_the_key_changes()
     {
         await (await StartAsync(_scratch.Data)).DisposeAsync();
