@@ -32,7 +32,8 @@ internal sealed class SiloSettings
     private readonly Option<string?> _data = Make.Path(
         "--data", "DIR",
         "This process's own directory, created if it is missing. It holds the index, and the files by which the process notices an "
-        + "emptied or restored store. Keep it across restarts. Without it, the index is temporary and that protection is off. "
+        + "emptied or restored store. Keep it across restarts. "
+        + "Without it, the index is temporary, and only the folder beside the key remembers. "
         + "With --machines it also holds votes, and defaults to ./data.");
 
     private readonly Option<bool> _exclusiveIndex = Make.Flag(

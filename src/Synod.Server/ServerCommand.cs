@@ -17,7 +17,7 @@ public sealed class ServerCommand
         "--data", "DIR",
         "The data directory, created if it is missing. Default: ./data. "
         + "With --store it holds the index, and the files by which the process notices an emptied or restored store. "
-        + "Keep it across restarts. Without it, the index is then temporary and that protection is off.");
+        + "Keep it across restarts. Without it, the index is then temporary, and only the folder beside the key remembers.");
 
     private readonly Option<string?> _urls = Make.Text(
         "--urls", "URLS", "The URLs to listen on, separated by semicolons.", "http://127.0.0.1:5080");

@@ -26,7 +26,12 @@ public sealed class AzureBackend : ITableBackend
     }
 
     /// <inheritdoc/>
-    public bool IsEmulator(string connection) => new Uri(Connect(connection).Address).IsLoopback;
+    /// <remarks>Azurite in another container is known by its default account, which is part of the path.</remarks>
+    public bool IsEmulator(string connection)
+    {
+        var address = new Uri(Connect(connection).Address);
+        return address.IsLoopback || address.AbsolutePath.TrimEnd('/') == "/devstoreaccount1";
+    }
 
     /// <inheritdoc/>
     public IIndexBlobs ConnectIndex(string connection) => new AzureIndexBlobs(connection);

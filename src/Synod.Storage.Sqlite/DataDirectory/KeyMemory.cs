@@ -53,7 +53,7 @@ public sealed class KeyMemory(string key)
     /// <param name="recovery">How it gets a new timeline, as the end of a sentence.</param>
     public string? FindReplacement(string place, string store, string origin, string recovery)
     {
-        var later = Stores.SkipWhile(one => !one.Is(store, origin)).Skip(1).LastOrDefault(one => one.Has(origin));
+        var later = ListedAfter(store, origin).LastOrDefault(one => one.Has(origin));
         return later is null
             ? null
             : $"The store in '{place}' was replaced: '{Folder}' remembers that the store {later.Id} has signed since, as {later.Origin}. "
@@ -73,6 +73,13 @@ public sealed class KeyMemory(string key)
     }
 
     private static string FolderOf(string key) => Path.GetFullPath(key) + ".memory";
+
+    private static bool IsOnFirstTimeline(string origin) => Timeline.Of($"{origin}/{ShardKey.Directory}").IsFirst;
+
+    // A store may be older than the memory. If it is on the first timeline, it came before all stores on later ones.
+    private IEnumerable<Served> ListedAfter(string store, string origin) => Stores.Any(one => one.Is(store, origin))
+        ? Stores.SkipWhile(one => !one.Is(store, origin)).Skip(1)
+        : Stores.Where(one => IsOnFirstTimeline(origin) && !IsOnFirstTimeline(one.Origin));
 
     private sealed record Served(string Id, string Origin, string Key)
     {

@@ -31,8 +31,8 @@ public static class NetworkShare
     // Only Windows knows a drive's type. Elsewhere .NET guesses it, and also calls some local file systems a network.
     internal static string? FindRefusal(string directory, string format, DriveType type, bool isWindows) =>
         Formats.Contains(format) || (isWindows && type == DriveType.Network)
-            ? $"'{directory}' is on a network share ({format}), where votes can be damaged or lost. Move it to a disk of this host, and "
-                + $"run 'synod promote --nothing-lost' on the moved directory. To accept the risk, set the variable {AllowVariable}=true."
+            ? $"'{directory}' is on a network share ({format}), where votes can be damaged or lost. Move it to a disk of this host. "
+                + $"To accept the risk, set the variable {AllowVariable}=true."
             : null;
 
     // Both versions of NFS have one magic number, so .NET may report version 4 as "nfs".

@@ -73,6 +73,12 @@ internal sealed class SetbackCounter : IAsyncDisposable
 
         try
         {
+            // Counting at the empty mount point of a detached volume would make that volume look set back at its return.
+            if (_files.OwnVotes is [])
+            {
+                return;
+            }
+
             using var held = DirectoryLock.Take(_files.Lock);
             StoreDirectoryException.ThrowIf(IsSetBack(_files, _remembered) ? "Its files were replaced while it was open." : null);
             var next = Math.Max(Read(_files.Count), Read(_remembered)) + 1;

@@ -22,7 +22,7 @@ internal sealed class StoreMemory(CreationRules rules, string key, bool isEmulat
     public string? Directory => rules.Data ?? _key?.Folder;
 
     /// <summary>Why the next start may not notice a lost store; null if it will.</summary>
-    public string? Warning => _file is null && !rules.MustExist ? _key?.Warning : _file?.Warning;
+    public string? Warning => _file?.Warning ?? (rules.MustExist ? null : _key?.Warning);
 
     /// <summary>Returns the reason why this process must not create a store at <paramref name="place"/>, or null if it can.</summary>
     public string? FindRefusal(string place, string? origin)

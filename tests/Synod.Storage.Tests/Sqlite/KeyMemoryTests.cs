@@ -69,6 +69,34 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     }
 
     [Fact]
+    public async Task A_volume_that_was_detached_under_a_running_server_serves_at_its_return()
+    {
+        await ServeAsync();
+        var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
+        await using (new SetbackCounter(files, memory, "votes", time))
+        {
+            Directory.Move(Root, Beside("detached"));
+            Directory.CreateDirectory(Root);
+            time.Advance(SetbackCounter.Period);
+        }
+
+        Directory.Delete(Root);
+        Directory.Move(Beside("detached"), Root);
+        Assert.False(SetbackCounter.IsSetBack(files, memory, "votes"));
+    }
+
+    [Fact]
+    public async Task A_store_that_is_older_than_the_memory_is_refused_beside_its_successor()
+    {
+        await ServeAsync("example.com/ledgers");
+        Directory.Delete(Key + ".memory", recursive: true);
+        using var signer = SigningKeyFile.Open(Key, false, null);
+        new KeyMemory(Key).Remember("successor", new Timeline(7).PrefixOf("example.com/ledgers"), signer);
+
+        await AssertRefusedAsync("was replaced.*successor");
+    }
+
+    [Fact]
     public async Task Two_servers_on_one_directory_and_an_older_memory_raise_no_alarm()
     {
         await ServeAsync();
