@@ -23,7 +23,7 @@ for (var n = 1; n <= builder.Configuration.GetValue("payments", 3); n++)
 }
 
 var (hold, refund) = (TransactionId.Parse("hold-1"), TransactionId.Parse("refund-1"));
-await ledger.SubmitAsync(shop, new(hold, new Transfer(ada, bank, euro.ToAmount(5m))) { Pending = new(TimeoutSeconds: 3_600) });
+await ledger.SubmitAsync(shop, new(hold, new Transfer(ada, bank, euro.ToAmount(5m))) { Pending = new() });
 await ledger.ReverseAsync(shop, new(refund, TransactionId.Parse("pay-1")));
 
 // In production, pin the keys: a key that the service itself hands out proves nothing about it.

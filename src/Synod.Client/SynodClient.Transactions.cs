@@ -95,7 +95,7 @@ public sealed partial class SynodClient
                 Query("minAmount", query.MinAmount),
                 Query("maxAmount", query.MaxAmount),
                 Query("sum", query.Sum),
-                query.PostedAmounts is false ? Query("postedAmounts", "false") : "",
+                query.PostedAmounts is { } isPosted ? Query("postedAmounts", isPosted ? "true" : "false") : "",
                 query.IsByDate ? OrderQuery(StatementOrder.NewestDateFirst) : "",
                 Query("effectiveFrom", query.EffectiveFrom),
                 Query("effectiveBefore", query.EffectiveBefore),

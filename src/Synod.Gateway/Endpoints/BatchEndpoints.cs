@@ -38,7 +38,7 @@ internal static class BatchEndpoints
 
         var batch = new SubmitBatch(name, items, isAtomic, isPreview);
         var results = await call.SendAsync(batch);
-        if (items is TransactionBatch transactions)
+        if (items is IReadOnlyList<SubmitTransaction> transactions)
         {
             results = call.Caller.WithoutTerms(name, transactions, results);
         }

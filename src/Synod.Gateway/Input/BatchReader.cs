@@ -83,6 +83,12 @@ internal sealed class BatchReader(LedgerDates dates, GatewayOptions options)
             commands[i] = item.Command ?? columns[row++];
         }
 
+        // A key for only some accounts may send a list of nothing but transactions, so that list keeps its type.
+        if (columns.Count == items.Count)
+        {
+            return new AmbiguousCommands<SubmitTransaction>(columns, ambiguities);
+        }
+
         return ambiguities.Count == 0 ? commands : new AmbiguousCommands<Command>(commands, ambiguities);
     }
 

@@ -34,6 +34,22 @@ public sealed partial class AccessTests
     }
 
     [Fact]
+    public async Task A_refused_null_in_a_batch_needs_no_wider_key_and_reveals_no_balance()
+    {
+        const string Batch = """
+            {"items": [
+              {"submit": {"id": "a", "transfers": [{"debit": "sellers:1", "credit": "till", "amount": "1"}], "pending": {"timeout": null}}},
+              {"submit": {"id": "b", "transfers": [{"debit": "sellers:1", "credit": "till", "amount": "999999"}]}}]}
+            """;
+
+        var answer = await AssertAsync(HttpStatusCode.OK, "blind", HttpMethod.Post, "/v1/ledgers/bank/batches", Batch);
+
+        var problems = answer.GetProperty("results").EnumerateArray().Select(result => result.GetProperty("problem")).ToArray();
+        Assert.Equal("urn:synod:problem:ambiguous-request", problems[0].GetProperty("type").GetString());
+        Assert.Equal(Redacted, problems[1].GetProperty("detail").GetString());
+    }
+
+    [Fact]
     public async Task A_refusal_says_nothing_of_the_terms_of_accounts_that_the_caller_may_not_look_at()
     {
         const string Accounts = "/v1/ledgers/bank/accounts";
