@@ -4,6 +4,7 @@ using Synod.Client;
 using Synod.EndToEnd;
 using Synod.Histories;
 using Synod.Ledger;
+using LedgerHistory = Synod.Histories.LedgerHistory;
 
 namespace Synod.Drill;
 

@@ -3,6 +3,7 @@ using System.Text;
 using Synod.Client;
 using Synod.Histories;
 using Synod.Ledger;
+using LedgerHistory = Synod.Histories.LedgerHistory;
 
 namespace Synod.EndToEnd;
 

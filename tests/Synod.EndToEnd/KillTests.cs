@@ -1,6 +1,7 @@
 using Synod.Histories;
 using Synod.Ledger;
 using Xunit.Abstractions;
+using LedgerHistory = Synod.Histories.LedgerHistory;
 
 namespace Synod.EndToEnd;
 
