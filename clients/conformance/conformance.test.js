@@ -8,6 +8,7 @@ import { longTest, shortTest } from './effort.js';
 import { payThroughKill } from './machines.js';
 import { afterCommit, page, redirect, startProxy } from './proxy.js';
 import calls from './scenarios/calls.js';
+import changes from './scenarios/changes.js';
 import faults from './scenarios/faults.js';
 import grants from './scenarios/grants.js';
 import leaders from './scenarios/leaders.js';
@@ -43,7 +44,8 @@ after(async () => {
   console.table(table);
 });
 
-for (const { name, ledger, notDotNet, run } of [calls, options, faults, leaders, webhooks, proofs, reservations, grants, limits].flat()) {
+const scenarios = [calls, options, faults, leaders, webhooks, proofs, reservations, grants, limits, changes].flat();
+for (const { name, ledger, notDotNet, run } of scenarios) {
   shortTest(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };
     await inSession(driver, Array(3).fill(server.url), books, session => run({ ...session, earlier }));

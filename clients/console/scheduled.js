@@ -1,5 +1,5 @@
 // @ts-check
-// The scheduled payments of an account. A freeze does not stop them.
+// The scheduled payments of an account. A freeze holds them back until it ends.
 
 import { ask, path, withQuery } from './api.js';
 import { reservedOf } from './decline.js';

@@ -47,7 +47,14 @@ func (l *Ledger) Accounts(ctx context.Context, filter AccountFilter) iter.Seq2[A
 
 // ChangeAccount replaces the overdraft, the status, the metadata or the debit limits.
 // A nil DebitLimits keeps the limits, and an empty slice removes them. ThisPeriod gives a limit an extra amount, or resets its use.
+// Without a Revision, the client reads and sends the newest one, so that its retries undo no later change.
 func (l *Ledger) ChangeAccount(ctx context.Context, id string, change AccountChangeRequest) (Account, error) {
+	if change.Revision == nil && change.ThisPeriod == nil {
+		return changeNewest(ctx, l.at("accounts", id), ErrAccountChanged, func(read Account) any {
+			change.Revision = &read.Revision
+			return change
+		})
+	}
 	return call[Account](ctx, http.MethodPatch, l.at("accounts", id), change)
 }
 

@@ -43,6 +43,9 @@ type Error struct {
 	Status  int     // Of the last attempt; 0 if that had no answer.
 	Problem Problem // Empty if the answer was not the service's.
 	Cause   error   // The error of the transport or the context, if any.
+
+	// True if an attempt of the write may have happened.
+	followsUnknown bool
 }
 
 // Code returns the problem's code, or "".

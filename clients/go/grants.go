@@ -13,9 +13,11 @@ func (l *Ledger) Grants(ctx context.Context, filter GrantFilter) iter.Seq2[Grant
 }
 
 // ChangeGrant moves the expiry of the unexpired grants that a transaction gave. "now" ends them permanently.
-// A repeat is harmless, and returns the zero value.
+// A repeat returns the zero value. Of changes to a date the last one wins, so read the expiry after an [ErrOutcomeUnknown].
 func (l *Ledger) ChangeGrant(ctx context.Context, transaction string, change GrantExpiryRequest) (GrantExpiry, error) {
-	changed, err := call[expiryResponse](ctx, http.MethodPatch, l.at("grants", transaction), change)
+	grants := l.at("grants", transaction)
+	grants.isAtMostOnce = change.ExpiresAt != "now"
+	changed, err := call[expiryResponse](ctx, http.MethodPatch, grants, change)
 	return changed.entry, err
 }
 

@@ -27,7 +27,7 @@ type Client struct{ route route }
 // New returns a client, and sends nothing. With a wrong Config, every call fails with [ErrInvalidArgument].
 func New(config Config) *Client {
 	transport, err := newTransport(config)
-	return &Client{route{transport, "/v1/ledgers", err}}
+	return &Client{route{transport: transport, path: "/v1/ledgers", err: err}}
 }
 
 // Ledgers returns all ledgers.

@@ -416,6 +416,10 @@ type DebitLimit struct {
 
 	// The used share, 1 to 100, at which the ledger warns; omitted for no warning.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
+	// omitted in responses.
+	CapsIncoming bool `json:"capsIncoming,omitzero"`
 }
 
 // ChartRule: A rule of a chart of accounts.
@@ -1259,6 +1263,10 @@ type AccountChangeRequest struct {
 	// extra, left and resetsAt are ignored, so that limits can be sent back as read.
 	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 
+	// The periods whose limits to remove. It must name each present limit that a non-empty debitLimits omits. Values: day, week,
+	// month.
+	RemoveLimits []string `json:"removeLimits,omitzero"`
+
 	// An extra amount or a reset for one limit's present period. It needs revision.
 	ThisPeriod *PeriodChange `json:"thisPeriod,omitzero"`
 }
@@ -1435,7 +1443,7 @@ type TransactionRequest struct {
 	// True if frozen accounts count as open for this transaction. They stay frozen.
 	PastFreeze bool `json:"pastFreeze,omitzero"`
 
-	// With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.
+	// With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses.
 	IfRemaining []Amount `json:"ifRemaining,omitzero"`
 
 	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.

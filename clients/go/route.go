@@ -3,6 +3,7 @@ package synod
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"net/http"
@@ -14,6 +15,9 @@ type route struct {
 	transport *transport
 	path      string
 	err       error
+
+	// True for a change that could undo a later one, and so is not sent again after an attempt that may have happened.
+	isAtMostOnce bool
 }
 
 func (r route) at(segments ...string) route {
@@ -48,7 +52,7 @@ func (r route) send(ctx context.Context, method string, body any, isWrite bool) 
 			return a, fmt.Errorf("%w: %w", ErrInvalidArgument, err)
 		}
 	}
-	return r.transport.send(ctx, request{method, r.path, encoded, isWrite})
+	return r.transport.send(ctx, request{method, r.path, encoded, isWrite, r.isAtMostOnce})
 }
 
 func (r route) read(ctx context.Context) ([]byte, error) {
@@ -69,6 +73,22 @@ func call[T any](ctx context.Context, method string, r route, body any) (T, erro
 }
 
 func get[T any](ctx context.Context, r route) (T, error) { return call[T](ctx, http.MethodGet, r, nil) }
+
+// changeNewest reads a model, and sends the change that changeOf makes with its revision. If another change comes first, it begins again,
+// unless one of its own attempts may have been applied: it would then undo the other change.
+func changeNewest[T any](ctx context.Context, r route, stale Code, changeOf func(read T) any) (T, error) {
+	for {
+		read, err := get[T](ctx, r)
+		if err != nil {
+			return read, err
+		}
+		changed, err := call[T](ctx, http.MethodPatch, r, changeOf(read))
+		var refusal *Error
+		if !errors.As(err, &refusal) || refusal.Code() != stale || refusal.followsUnknown {
+			return changed, err
+		}
+	}
+}
 
 // list yields the items of all pages. A page may be empty and still have a next one.
 func list[Page, T any](ctx context.Context, r route, filter any, open func(Page) (items []T, next string)) iter.Seq2[T, error] {

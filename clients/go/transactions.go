@@ -81,8 +81,14 @@ func (l *Ledger) Transactions(ctx context.Context, filter TransactionFilter) ite
 	return list(ctx, l.at("transactions"), filter, func(p TransactionPage) ([]Transaction, string) { return p.Transactions, p.Next })
 }
 
-// Mark sets pairs of a transaction's metadata, and removes those that are nil.
+// Mark sets pairs of a transaction's metadata, and removes those that are nil. Without a Revision, the client sends the newest one.
 func (l *Ledger) Mark(ctx context.Context, id string, change MetadataChangeRequest) (Transaction, error) {
+	if change.Revision == nil {
+		return changeNewest(ctx, l.at("transactions", id), ErrMetadataChanged, func(read Transaction) any {
+			change.Revision = &read.Revision
+			return change
+		})
+	}
 	return call[Transaction](ctx, http.MethodPatch, l.at("transactions", id), change)
 }
 

@@ -25,6 +25,9 @@ type request struct {
 	method, path string
 	body         []byte
 	isWrite      bool
+
+	// True if it is not sent again after an attempt that may have happened.
+	isAtMostOnce bool
 }
 
 const identifyTime = 4 * time.Second
@@ -79,8 +82,9 @@ func (t *transport) send(ctx context.Context, r request) (attempt, error) {
 		if t.serverFor(ledger) == server {
 			delay = a.delay()
 		}
-		if !a.isWorthRepeating() || !schedule.wait(ctx, delay) {
-			return attempt{}, &Error{Kind: a.kind(isUnknown), Status: a.status, Problem: a.problem(), Cause: cmp.Or(ctx.Err(), a.failure)}
+		if !a.isWorthRepeating() || (isUnknown && r.isAtMostOnce) || !schedule.wait(ctx, delay) {
+			cause := cmp.Or(ctx.Err(), a.failure)
+			return attempt{}, &Error{Kind: a.kind(isUnknown), Status: a.status, Problem: a.problem(), Cause: cause, followsUnknown: isUnknown}
 		}
 	}
 }

@@ -33,6 +33,9 @@ public sealed class SynodProblemException(int status, Problem problem)
     /// <summary>For a malformed request: the errors, each with its location.</summary>
     public IReadOnlyList<ProblemError> Errors => Problem.Errors ?? [];
 
+    /// <summary>True if an earlier attempt of the write may have happened.</summary>
+    internal bool FollowsUnknown { get; init; }
+
     private static string Describe(int status, Problem problem)
     {
         var head = (problem.Item is { } item ? $"Item {item}: " : "")

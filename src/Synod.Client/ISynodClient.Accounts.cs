@@ -41,12 +41,14 @@ public partial interface ISynodClient
     /// <see cref="ChangeAccount.ThisPeriod"/> raises or resets a debit limit for its present period only.
     /// </summary>
     /// <remarks>
-    /// It is safe to retry. Set <see cref="ChangeAccount.Revision"/>, so that a late retry cannot overwrite another caller's change.
+    /// Without a <see cref="ChangeAccount.Revision"/>, the client reads the newest one and sends that, so its retries undo no later change.
+    /// Set it if the change depends on what you have read, or if your own code repeats the call.
     /// </remarks>
     /// <returns>The account after the change.</returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.AccountChanged"/>: the account is not at the given revision, or the limit's period is not the given
-    /// one.</para>
+    /// one. Or a response was lost, and another caller has changed the account since.</para>
+    /// <para><see cref="ProblemCodes.AmbiguousRequest"/>: it omits a limit, or lacks <see cref="DebitLimit.CapsIncoming"/>.</para>
     /// <para><see cref="ProblemCodes.AccountNotEmpty"/>: it cannot be closed yet.</para>
     /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
     /// </exception>

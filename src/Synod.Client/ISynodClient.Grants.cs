@@ -5,8 +5,8 @@ public partial interface ISynodClient
 {
     /// <summary>Ends, shortens or extends the unexpired grants that a transaction gave. A grant is a credit that expires.</summary>
     /// <remarks>
-    /// It is safe to retry, but the last change wins, so a late retry can undo a later change. An expired grant never changes, so ending a
-    /// grant is final.
+    /// An expired grant never changes, so ending a grant is final, and safe to retry. Of other changes the last one wins, so the client
+    /// does not resend one that may have been applied.
     /// </remarks>
     /// <returns>The position of the new entry. All its fields are null if nothing changed, as in a retry.</returns>
     /// <exception cref="SynodProblemException">
@@ -14,7 +14,7 @@ public partial interface ISynodClient
     /// expired.</para>
     /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
     /// </exception>
-    /// <exception cref="SynodOutcomeUnknownException">The expiry may have been changed. Call again with the same expiry.</exception>
+    /// <exception cref="SynodOutcomeUnknownException">The expiry may have been changed. Read it before you call again.</exception>
     Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the grants that have an amount left. A grant is a credit that expires.</summary>

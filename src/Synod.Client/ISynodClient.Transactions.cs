@@ -104,7 +104,10 @@ public partial interface ISynodClient
     /// at most 1,000 of them, and must stay on one shard. Only a preview of a single item that is not atomic may cross shards.
     /// </remarks>
     /// <param name="commands">At most <see cref="SynodClient.MaxBatch"/> items.</param>
-    /// <param name="atomic">True if all items take effect, or none. Items that already exist count as done.</param>
+    /// <param name="atomic">
+    /// True if all items take effect, or none. Items that already exist count as done, but a new transaction is refused beside a void,
+    /// post, capture or reversal that was done earlier.
+    /// </param>
     /// <param name="preview">True to get the outcome without changing anything.</param>
     /// <returns>One result for each item, in order.</returns>
     /// <exception cref="SynodItemsFailedException">Some independent items have failed, or would fail in a preview.</exception>
@@ -293,7 +296,8 @@ public partial interface ISynodClient
     /// Sets and removes pairs of a transaction's metadata, even in closed books. Other pairs stay, and so do the earlier versions.
     /// </summary>
     /// <remarks>
-    /// It is safe to retry. Set <see cref="ChangeMetadata.Revision"/>, so that a late retry cannot overwrite another caller's change.
+    /// Without a <see cref="ChangeMetadata.Revision"/>, the client reads the newest one and sends that, so its retries undo no later
+    /// change. Set it if the change depends on what you have read, or if your own code repeats the call.
     /// </remarks>
     /// <returns>The transaction, with its new metadata and revision.</returns>
     /// <exception cref="SynodProblemException">

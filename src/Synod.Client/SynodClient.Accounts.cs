@@ -37,9 +37,17 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(change);
         var request = new ChangeRequest(
-            change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits, change.ThisPeriod);
-        return await _sender.AskAsync(
-            ApiRequest.Patch(ApiPath.Account(ledger, change.Id), request, WireJson.Default.ChangeRequest),
+            change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits, change.RemoveLimits, change.ThisPeriod);
+
+        // A change of a period needs the revision that its caller has read.
+        return change is { Revision: null, ThisPeriod: null }
+            ? await Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.AccountChanged)
+            : await SendAsync(change.Revision);
+
+        async Task<int> ReadRevisionAsync() => (await ReadAccountAsync(ledger, change.Id, cancellationToken: cancellationToken)).Revision;
+
+        Task<AccountDetails> SendAsync(int? revision) => _sender.AskAsync(
+            ApiRequest.Patch(ApiPath.Account(ledger, change.Id), request with { Revision = revision }, WireJson.Default.ChangeRequest),
             SynodJson.Default.AccountDetails,
             cancellationToken);
     }

@@ -10,7 +10,10 @@ public sealed partial class SynodClient
         ArgumentNullException.ThrowIfNull(change);
         var body = GrantExpiryRequest.From(change);
         return await _sender.AskAsync(
-            ApiRequest.Patch(ApiPath.Grant(ledger, change.Id), body, WireJson.Default.GrantExpiryRequest),
+            ApiRequest.Patch(ApiPath.Grant(ledger, change.Id), body, WireJson.Default.GrantExpiryRequest) with
+            {
+                IsAtMostOnce = !change.EndsNow,
+            },
             SynodJson.Default.GrantExpiryDetails,
             cancellationToken);
     }

@@ -157,8 +157,14 @@ public sealed partial class SynodClient
     {
         ArgumentNullException.ThrowIfNull(change);
         var body = MarkRequest.From(change);
-        return await _sender.AskAsync(
-            ApiRequest.Patch(ApiPath.Transaction(ledger, change.Id), body, WireJson.Default.MarkRequest),
+        return change.Revision is null
+            ? await Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged)
+            : await SendAsync(change.Revision);
+
+        async Task<int> ReadRevisionAsync() => (await ReadTransactionAsync(ledger, change.Id, local: false, cancellationToken)).Revision;
+
+        Task<TransactionDetails> SendAsync(int? revision) => _sender.AskAsync(
+            ApiRequest.Patch(ApiPath.Transaction(ledger, change.Id), body with { Revision = revision }, WireJson.Default.MarkRequest),
             SynodJson.Default.TransactionDetails,
             cancellationToken);
     }

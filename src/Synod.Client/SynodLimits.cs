@@ -83,7 +83,12 @@ public static class SynodLimits
 
             try
             {
-                var change = new ChangeAccount(account.Id, account.Revision) { DebitLimits = outcome.After };
+                var removed = before.Select(limit => limit.Per).Except(outcome.After.Select(limit => limit.Per)).ToArray();
+                var change = new ChangeAccount(account.Id, account.Revision)
+                {
+                    DebitLimits = [.. outcome.After.Select(limit => limit with { CapsIncoming = plan.CapsIncoming })],
+                    RemoveLimits = removed is [] ? null : removed,
+                };
                 await client.ChangeAccountAsync(ledger, change, cancellationToken);
                 return outcome;
             }

@@ -171,7 +171,7 @@ public enum RefusalCode
     /// <summary>Another transaction has replaced the reservation.</summary>
     AlreadyReplaced,
 
-    /// <summary>The reservation is a refund, or has another home shard than its successor.</summary>
+    /// <summary>The reservation is a refund, is due, or has another home shard than its successor.</summary>
     NotReplaceable,
 
     /// <summary>The reservation has other remaining amounts than <see cref="SubmitTransaction.IfRemaining"/>.</summary>

@@ -31,6 +31,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "transactions.post" => Flat(await client.PostAsync(ledger, first.As<TransactionId>(), second.Get<Amount[]?>("amounts"))),
             "transactions.void" => Flat(await client.VoidAsync(ledger, first.As<TransactionId>())),
             "transactions.reverse" => Flat(await client.ReverseAsync(ledger, Commands.Reverse(first, second))),
+            "transactions.mark" => await client.ChangeMetadataAsync(ledger, new(first.As<TransactionId>(), Commands.MetadataOf(second))),
             "transactions.get" => await client.ReadTransactionAsync(ledger, first.As<TransactionId>()),
             "transactions.list" => await client.ListTransactionsAsync(ledger, QueryOf(first)).ToListAsync(),
             "transactions.receipt" => Encoding.UTF8.GetString(await client.ReadReceiptAsync(ledger, first.As<TransactionId>())),

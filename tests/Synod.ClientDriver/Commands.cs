@@ -21,6 +21,7 @@ internal static class Commands
     {
         Metadata = json.Get<Metadata?>("metadata"),
         DebitLimits = json.Get<DebitLimit[]?>("debitLimits"),
+        RemoveLimits = json.Get<LimitPeriod[]?>("removeLimits"),
         ThisPeriod = json.Get<PeriodChange?>("thisPeriod"),
     };
 

@@ -25,7 +25,9 @@ export default [{
     const resetsOf = limits => limits.map(limit => new Date(limit.resetsAt).toISOString());
     assert.deepEqual(resetsOf(debitLimits), resetsOf((await send('GET', '/accounts/ada')).debitLimits));
 
-    await gives(['accounts.change', 'ada', { debitLimits: [{ ...DAY, amount: '0' }] }], { debitLimits: [{ amount: '0', used: '60' }] });
+    const daily = { debitLimits: [{ ...DAY, amount: '0' }] };
+    await fails(['accounts.change', 'ada', daily], { error: 'refused', code: 'ambiguous-request' });
+    await gives(['accounts.change', 'ada', { ...daily, removeLimits: ['month'] }], { debitLimits: [{ amount: '0', used: '60' }] });
     await fails(['transactions.submit', spending('b', '1')], exceeded);
     await gives(['accounts.change', 'ada', { debitLimits: [] }], { debitLimits: null });
     await gives(['transactions.submit', spending('b', '41')]);

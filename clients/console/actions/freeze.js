@@ -1,5 +1,5 @@
 // @ts-check
-// Freezes and unfreezes an account, and voids the payments that it would still make by itself.
+// Freezes and unfreezes an account, and voids the scheduled payments that it would make after the freeze.
 
 import { path } from '../api.js';
 import { reservedOf } from '../decline.js';
@@ -15,7 +15,7 @@ import { batch } from './preview.js';
 
 const AT_ONCE = 500;
 const EFFECT = 'A frozen account cannot make new payments. It can still receive money. '
-  + 'Its pending transactions can still be captured, and scheduled ones post by themselves.';
+  + 'Its pending transactions can still be captured, and scheduled ones wait until the freeze ends.';
 const IN_PART = 'The account’s page lists the payments that are still scheduled.';
 
 /**
@@ -51,7 +51,10 @@ export const unfreeze = (ledger, account) => ({
   title: `Unfreeze ${account.id}`,
   review: () => ({
     label: `Unfreeze ${account.id}`, writes: [changeStatus(ledger, account, 'open')],
-    shown: [h('p', 'The account can pay again.'), beforeAndAfter([['Status', account.status, 'open']])],
+    shown: [
+      h('p', 'The account can pay again. Scheduled payments that fell due meanwhile post at once.'),
+      beforeAndAfter([['Status', account.status, 'open']]),
+    ],
   }),
 });
 
@@ -67,7 +70,7 @@ export function stillPaying(page, account) {
   }
 
   if (!rights.readsAll) {
-    return h('p.quiet', 'Scheduled payments still post from a frozen account. Your permissions do not let you list them.');
+    return h('p.quiet', 'Scheduled payments wait until the freeze ends. Your permissions do not let you list them.');
   }
 
   return later(readScheduled(ledger, account).then(scheduled => warning(ledger, scheduled,
@@ -94,8 +97,8 @@ const voidsOf = (ledger, { payments }) =>
 
 /** @type {(ledger: string, scheduled: Scheduled, more?: Child) => Child} */
 const warning = (ledger, scheduled, more) => (scheduled.payments.length > 0 || scheduled.gap !== null) && h('div.note.warning',
-  h('strong', scheduled.payments.length > 0 ? `${scheduledText(scheduled)} will post despite the freeze`
-    : 'Scheduled payments may post despite the freeze'),
+  h('strong', scheduled.payments.length > 0 ? `${scheduledText(scheduled)} will wait until the freeze ends`
+    : 'Scheduled payments may be waiting until the freeze ends'),
   scheduledList(ledger, scheduled), more);
 
 /** @type {(ledger: string, scheduled: Scheduled) => Child} */

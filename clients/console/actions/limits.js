@@ -35,10 +35,14 @@ export function editLimits(ledger, account) {
         throw new Error('No limit has changed. Edit one, or cancel.');
       }
 
-      // The request replaces all limits, so the revision protects the changes of others.
-      const debitLimits = [...changes.flatMap(({ wanted }) => wanted ?? []), ...unknown.map(withoutUse)];
+      // The request replaces all limits, so the revision protects the changes of others. The review shows each removal, and that
+      // the limits of a debit-normal account cap what comes in.
+      const capsIncoming = account.normalSide === 'debit' || undefined;
+      const debitLimits = [...changes.flatMap(({ wanted }) => wanted ? { ...wanted, capsIncoming } : []), ...unknown.map(withoutUse)];
+      const removeLimits = changes.filter(({ old, wanted }) => old && !wanted).map(({ per }) => per);
+      const body = { debitLimits, removeLimits, revision };
       return {
-        label: 'Save the limits', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { debitLimits, revision } }],
+        label: 'Save the limits', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body }],
         shown: [
           debitLimits.length > 0 && debitNormalNotice(account),
           changes.map(change => effectsOf(change, asset)),

@@ -66,7 +66,7 @@ promise('Import uses the control totals, the date, the account and the categorie
 
 promise('an import that a limit cuts short is no longer called checked', async ({ visit }) => {
   const { user, at, choose } = await begin(visit, 'cut-short', 'import');
-  await open.send('PATCH', `${at}/accounts/expenses`, { debitLimits: [{ per: 'month', amount: '10000' }] });
+  await open.send('PATCH', `${at}/accounts/expenses`, { debitLimits: [{ per: 'month', amount: '10000', capsIncoming: true }] });
   await choose();
   await user.fill('Figure for bank', '-684');
   await user.fill('Date for these lines', '2025-03-02');
@@ -81,7 +81,7 @@ promise('an import that a limit cuts short is no longer called checked', async (
 
 promise('an import, its undo and a reconciliation pass debit limits', async ({ visit }) => {
   const { page, user, at, choose } = await begin(visit, 'past-limits', 'import');
-  const limits = [{ per: 'month', amount: '1000' }];
+  const limits = [{ per: 'month', amount: '1000', capsIncoming: true }];
   await Promise.all(['bank', 'expenses'].map(id => open.send('PATCH', `${at}/accounts/${id}`, { debitLimits: limits })));
   const usedBy = async id => (await open.send('GET', `${at}/accounts/${id}`)).debitLimits[0].used;
   const used = () => Promise.all(['bank', 'expenses'].map(usedBy));

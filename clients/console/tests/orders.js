@@ -83,7 +83,7 @@ longPromise('an order stays one row and one timeline when its steps fill several
 
 const scheduled = (id, postAt, ...transfers) => ({ id, pending: { postAt }, transfers });
 
-promise('a freeze lists the payments that would still post, and the frozen account’s page voids them', async ({ visit }) => {
+promise('a freeze lists the payments that it holds back, and the frozen account’s page voids them', async ({ visit }) => {
   const [shop, page] = [await newShop('frozen', { shards: 4 }), await visit(open)];
   const [user, seller] = [plain(page), 'sales:books'];
   await shop.send('POST', '/transactions', [
@@ -92,15 +92,15 @@ promise('a freeze lists the payments that would still post, and the frozen accou
   ]);
   await shop.send('POST', '/transactions/payout/post', { id: 'advance', amounts: ['0', '10000'] });
   await read(page, `${shop.at}/accounts/${seller}`);
-  has(await user.press('Freeze'), '1 scheduled payment of 300.00 EUR will post despite the freeze', 'payout bank 1 Feb 2099 300.00 EUR');
+  has(await user.press('Freeze'), '1 scheduled payment of 300.00 EUR will wait until the freeze ends', 'payout bank 1 Feb 2099 300.00 EUR');
   await user.press('Review');
   await shop.send('POST', '/transactions', scheduled('meanwhile', '2099-01-01', move(seller, 'bank', 7_00)));
-  assert.match(await user.confirm(`Freeze ${seller}`), /2 scheduled payments for a total of 307\.00 EUR will post .* meanwhile .* payout/);
+  assert.match(await user.confirm(`Freeze ${seller}`), /2 scheduled payments for a total of 307\.00 EUR will wait .* meanwhile .* payout/);
 
   await user.press('Void scheduled payments');
   await shop.send('POST', '/transactions/meanwhile/post');
   has(await user.confirm('Void 2 payments'), 'The ledger refused these voids');
-  assert.doesNotMatch(await user.press('Close'), /despite the freeze/);
+  assert.doesNotMatch(await user.press('Close'), /will wait until|may be waiting/);
   assert.deepEqual((await shop.send('GET', '/transactions?status=pending')).transactions.map(one => one.id).sort(), ['preorder', 'sale']);
 });
 
@@ -114,7 +114,7 @@ promise('a freeze goes ahead with a notice if its payments cannot be listed', as
   ]) {
     await page.keyboard.press('Escape');
     await page.route(/status=pending/, route => route.fulfill(answer));
-    has(await user.press('Freeze'), 'Scheduled payments may post despite the freeze', notice);
+    has(await user.press('Freeze'), 'Scheduled payments may be waiting until the freeze ends', notice);
   }
 
   has(await user.confirm('Freeze customers:17'), 'Done', 'could not be listed');
@@ -132,7 +132,7 @@ longPromise('a freeze voids more payments than a page has, and a key for some ac
   has(await user.press('Freeze'), '1,001 scheduled payments for a total of 10.01 EUR', 'And 996 more');
   await user.tick('Also void');
   await user.press('Review');
-  assert.doesNotMatch(await user.confirm('Freeze sellers:fir and void 1,001 payments'), /despite the freeze/);
+  assert.doesNotMatch(await user.confirm('Freeze sellers:fir and void 1,001 payments'), /will wait until|may be waiting/);
   const { status, debitsPending } = await shop.send('GET', '/accounts/sellers:fir');
   assert.deepEqual([status, debitsPending], ['frozen', '5']);
   has(await read(await visit(locked, { key: keys.sellers }), here), 'Your permissions do not let you list them');

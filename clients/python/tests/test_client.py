@@ -41,7 +41,7 @@ def test_wrong_options_are_refused_at_once(wrong: dict[str, Any]) -> None:
 def test_a_limit_is_sent_back_as_it_was_read(books: synod.Ledger) -> None:
     read = synod.DebitLimitUsage(per="week", amount=500, used=7, resets_at=datetime(2026, 3, 1, tzinfo=UTC), start_day=7)
     with pytest.raises(synod.Refused, match="'per': 'week', 'amount': '500', .*'startDay': 7"):
-        books.accounts.change("ada", debit_limits=[read])
+        books.accounts.change("ada", debit_limits=[read], revision=1)
 
 
 def test_a_limit_as_read_equals_one_that_is_made_without_extra_and_left() -> None:

@@ -37,10 +37,14 @@ export class Accounts {
 
   /**
    * Replaces the overdraft, the status, the metadata or the debit limits. `debitLimits: []` removes the limits.
-   * `thisPeriod` gives a limit an extra amount, or resets its use.
+   * `thisPeriod` gives a limit an extra amount, or resets its use. Without a `revision`, the client reads and sends the newest one, so that
+   * its retries undo no later change.
    */
   async change(id: string, change: api.AccountChangeRequest): Promise<api.Account> {
-    return this.route.at(id).change('PATCH', 'Account', change);
+    const { revision, thisPeriod } = plain('change', change);
+    return (revision ?? thisPeriod ?? null) === null
+      ? this.route.at(id).changeNewest('Account', change, 'account-changed')
+      : this.route.at(id).change('PATCH', 'Account', change);
   }
 
   /** All lines of the account's statement, newest first by default. */

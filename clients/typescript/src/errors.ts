@@ -23,6 +23,11 @@ export abstract class RequestError extends SynodError {
 /** The service has refused the request. Nothing happened. */
 export class Refused extends RequestError {
   override name = 'Refused';
+
+  /** `followsUnknown` is true if an earlier attempt got no answer. A change that is refused for its revision may then have been applied. */
+  constructor(message: string, status: number, problem: Partial<Problem>, readonly followsUnknown = false) {
+    super(message, status, problem);
+  }
 }
 
 /** The service cannot answer now. Nothing happened: ask again later. */

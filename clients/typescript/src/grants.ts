@@ -10,8 +10,12 @@ export class Grants {
     return this.route.list('GrantPage', filter, page => page.grants);
   }
 
-  /** Moves the expiry of the unexpired grants that a transaction gave. `'now'` ends them permanently. A repeat is harmless. */
+  /**
+   * Moves the expiry of the unexpired grants that a transaction gave. `'now'` ends them permanently, and is safe to repeat. Of other
+   * changes the last one wins, so read the expiry after an `OutcomeUnknown`.
+   */
   async change(transaction: string, change: api.GrantExpiryRequest): Promise<api.GrantExpiry> {
-    return this.route.at(transaction).change('PATCH', 'GrantExpiry', change);
+    const route = this.route.at(transaction);
+    return change.expiresAt === 'now' ? route.change('PATCH', 'GrantExpiry', change) : route.changeAtMostOnce('GrantExpiry', change);
   }
 }

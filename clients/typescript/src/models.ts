@@ -402,6 +402,9 @@ export interface DebitLimit {
   startDay?: number | null;
   /** The used share, 1 to 100, at which the ledger warns; omitted for no warning. */
   warnAtPercent?: number | null;
+  /** Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
+   * omitted in responses. */
+  capsIncoming?: boolean;
 }
 
 /** A rule of a chart of accounts. */
@@ -1028,6 +1031,8 @@ export interface AccountChangeRequest {
   /** The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
    * extra, left and resetsAt are ignored, so that limits can be sent back as read. */
   debitLimits?: readonly DebitLimit[] | null;
+  /** The periods whose limits to remove. It must name each present limit that a non-empty debitLimits omits. */
+  removeLimits?: readonly ('day' | 'week' | 'month')[] | null;
   /** An extra amount or a reset for one limit's present period. It needs revision. */
   thisPeriod?: PeriodChange | null;
 }
@@ -1177,7 +1182,7 @@ export interface TransactionRequest {
   replaces?: string | null;
   /** True if frozen accounts count as open for this transaction. They stay frozen. */
   pastFreeze?: boolean | null;
-  /** With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens. */
+  /** With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses. */
   ifRemaining?: readonly bigint[] | null;
   /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
   pastLimits?: boolean | null;

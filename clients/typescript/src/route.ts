@@ -1,3 +1,4 @@
+import { Refused } from './errors.js';
 import type { Answers } from './shapes.js';
 import type { Answer, Transport } from './transport.js';
 import { decode, encode, plain, queryOf, segmentOf } from './wire.js';
@@ -38,6 +39,30 @@ export class Route {
 
   async change<Name extends keyof Answers>(method: string, name: Name, body?: object): Promise<Answers[Name]> {
     return decode(name, (await this.send(method, body)).text);
+  }
+
+  /** Sends a change that could undo a later one, and so is not sent again after an attempt that may have happened. */
+  async changeAtMostOnce<Name extends keyof Answers>(name: Name, body: object): Promise<Answers[Name]> {
+    const call = { method: 'PATCH', path: this.path, body: encode(body), isWrite: true, isAtMostOnce: true, signal: this.signal };
+    return decode(name, (await this.transport.send(call)).text);
+  }
+
+  /**
+   * Reads the revision, and sends a change with it. If another change comes first, it begins again, unless one of its own attempts may have
+   * been applied: it would then undo the other change.
+   */
+  async changeNewest<Name extends 'Account' | 'Transaction'>(name: Name, body: object, stale: string): Promise<Answers[Name]> {
+    const fields = plain('change', body);
+    for (;;) {
+      const { revision } = await this.get(name);
+      try {
+        return await this.change('PATCH', name, { ...fields, revision });
+      } catch (error) {
+        if (!(error instanceof Refused) || error.code !== stale || error.followsUnknown) {
+          throw error;
+        }
+      }
+    }
   }
 
   async create<Name extends keyof Answers>(method: string, name: Name, body?: object): Promise<Written<Answers[Name]>> {

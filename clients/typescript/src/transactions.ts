@@ -56,9 +56,11 @@ export class Transactions {
     return this.route.list('TransactionPage', filter, page => page.transactions);
   }
 
-  /** Sets pairs of the metadata, and removes those that are null. */
+  /** Sets pairs of the metadata, and removes those that are null. Without a `revision`, the client sends the newest one. */
   async mark(id: string, change: api.MetadataChangeRequest): Promise<api.Transaction> {
-    return this.route.at(id).change('PATCH', 'Transaction', change);
+    return (change.revision ?? null) === null
+      ? this.route.at(id).changeNewest('Transaction', change, 'metadata-changed')
+      : this.route.at(id).change('PATCH', 'Transaction', change);
   }
 
   /** All versions of the metadata, oldest first. */

@@ -19,7 +19,8 @@ export interface Options {
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 
-export interface Call { method: string; path: string; body?: string; isWrite?: boolean; signal?: AbortSignal }
+/** A call that `isAtMostOnce` is not sent again after an attempt that may have happened. */
+export interface Call { method: string; path: string; body?: string; isWrite?: boolean; isAtMostOnce?: boolean; signal?: AbortSignal }
 
 /** `followsUnknown` is true if an earlier attempt of the write may have happened. */
 export interface Answer { status: number; text: string; followsUnknown: boolean }
@@ -73,9 +74,10 @@ export class Transport {
       }
 
       isUnknown ||= call.isWrite === true && mayHaveHappened(attempt);
+      const mayRepeat = isWorthRepeating(attempt) && !(isUnknown && call.isAtMostOnce === true);
 
       // Retry-After is about the machine that answered.
-      if (!isWorthRepeating(attempt) || !await schedule.wait(this.#serverFor(ledger) === server ? attempt.retryAfter : 0)) {
+      if (!mayRepeat || !await schedule.wait(this.#serverFor(ledger) === server ? attempt.retryAfter : 0)) {
         throw errorOf(attempt, isUnknown, `attempt ${schedule.attempts} at ${server}`);
       }
     }
@@ -158,7 +160,9 @@ function errorOf({ status, text, location, cause }: Attempt, isUnknown: boolean,
     return new OutcomeUnknown(`The outcome is unknown after ${where}: ${why}`, status, problem, { cause });
   }
 
-  return isRefusal ? new Refused(why, status, problem) : new Unavailable(`Gave up after ${where}: ${why}`, status, problem, { cause });
+  return isRefusal
+    ? new Refused(why, status, problem, isUnknown)
+    : new Unavailable(`Gave up after ${where}: ${why}`, status, problem, { cause });
 }
 
 function describe(status: number, problem: Partial<Problem>): string {

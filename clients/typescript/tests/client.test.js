@@ -59,7 +59,8 @@ test('the amounts of a refusal are bigints', async () => {
 
 test('a Map and a Set are sent with their content', async () => {
   const metadata = new Map([['order', '7']]);
-  assert.deepEqual(await sentBy(books => books.transactions.mark('a', { metadata })), { metadata: { order: '7' } });
+  const marked = await sentBy(books => books.transactions.mark('a', { metadata, revision: 0 }));
+  assert.deepEqual(marked, { metadata: { order: '7' }, revision: 0 });
   assert.equal(await sentBy(books => books.accounts.getMany(new Set(['a', 'b']))), '?id=a&id=b');
   assert.equal(await sentBy(books => books.transactions.list({ id: new Set(), metadata }).next()), '?limit=1000&id=&metadata.order=7');
   assert.equal(await sentBy(books => books.accounts.list(new Map([['prefix', 'a']])).next()), '?limit=1000&prefix=a');

@@ -23,7 +23,7 @@ internal sealed class AccountChanger(CommandSession session, DebitLimitOptions l
         for (var attempt = 1; ; attempt++)
         {
             var account = await session.Client.ReadAccountAsync(session.Ledger, change.Id, at: null, local: false, session.Cancel);
-            var withLimits = change with { DebitLimits = limits.LimitsOf(session, account) };
+            var withLimits = change with { DebitLimits = limits.LimitsOf(session, account), RemoveLimits = limits.RemovalsOf(session) };
             var periods = limits.PeriodChangesOf(session, account);
             RequireKept(withLimits.DebitLimits, periods);
             await ConfirmLossesAsync(account);

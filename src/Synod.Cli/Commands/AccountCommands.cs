@@ -85,11 +85,6 @@ internal static class AccountCommands
             };
             var changed = await new AccountChanger(session, limits).ChangeAsync(change);
             await ShowAsync(session, changed);
-            if (changed.NormalSide == NormalSide.Debit && limits.SetLimit(session))
-            {
-                session.Output.Note(LimitTexts.OnDebitNormal(account.Value));
-            }
-
             if (change.Status == AccountStatus.Frozen)
             {
                 await new ScheduledPayments(session, changed).WarnAsync(session.Get(options.Timeout));

@@ -18,6 +18,7 @@ internal sealed class ChangeLimitsCommand
     private readonly Option<Asset?> _asset = Parsed.Option<Asset?>(
         "--asset", "CODE/SCALE", "Only accounts of this asset. Required if the accounts have several.", text => TypedAsset.Parse(text));
 
+    private readonly Option<bool> _capsIncoming = DebitLimitOptions.CapsIncomingOption();
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the changes without making them." };
 
     public static Command Build(CommonOptions options)
@@ -25,7 +26,7 @@ internal sealed class ChangeLimitsCommand
         var self = new ChangeLimitsCommand();
         var command = new Command("change-limits", "Change the debit limits of all accounts with a prefix. It is safe to repeat.")
         {
-            self._prefix, options.Ledger, self._limits, self._asset, self._dryRun,
+            self._prefix, options.Ledger, self._limits, self._capsIncoming, self._asset, self._dryRun,
         };
         return options.Online(command).Does(options, self.RunAsync);
     }
@@ -56,7 +57,11 @@ internal sealed class ChangeLimitsCommand
 
         var accounts = await CountAsync(session);
         LimitChange[] changes = [.. session.Get(_limits).Select(typed => typed.ToChange(accounts.Asset, session.Output))];
-        var plan = new LimitPlan(session.Get(_prefix), accounts.Asset, changes) { IsDryRun = session.Get(_dryRun) };
+        var plan = new LimitPlan(session.Get(_prefix), accounts.Asset, changes)
+        {
+            IsDryRun = session.Get(_dryRun),
+            CapsIncoming = session.Get(_capsIncoming),
+        };
         if (plan.Problem() is { } problem)
         {
             throw CliException.Usage(problem);

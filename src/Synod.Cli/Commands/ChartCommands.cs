@@ -20,10 +20,6 @@ internal static class ChartCommands
             {
                 var chart = Read(session.Get(file));
                 Show(session, await session.Client.SetChartAsync(session.Ledger, chart.Rules, chart.Revision, session.Cancel));
-                foreach (var rule in chart.Rules.Where(rule => rule is { NormalSide: NormalSide.Debit, DebitLimits: [_, ..] }))
-                {
-                    session.Output.Note(LimitTexts.OnDebitNormal(rule.Accounts));
-                }
             }),
             options.Online(new Command("show", "Show the chart of accounts.") { options.Ledger })
                 .Does(options, async session => Show(session, await session.Client.ReadChartAsync(session.Ledger, session.Cancel))),

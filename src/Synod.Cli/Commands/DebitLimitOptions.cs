@@ -19,11 +19,19 @@ internal sealed class DebitLimitOptions
         "--reset-used", "day|week|month", "Set the used amount of this limit to 0. Repeatable.", TypedLimit.ParsePeriod);
 
     private readonly Option<TypedLimit[]> _replace = Parsed.Options(
-        "--debit-limit", "LIMIT", "Replace all debit limits with the given ones, such as day=100.00. Repeatable.", ParseWholeLimit);
+        "--debit-limit", "LIMIT", "Give all debit limits anew, such as day=100.00. It must name each present one. Repeatable.",
+        ParseWholeLimit);
 
     private readonly Option<bool> _none = new("--no-debit-limits") { Description = "Remove the account's debit limits." };
 
-    public IEnumerable<Option> Options => [_set, _extra, _reset, _replace, _none];
+    private readonly Option<bool> _capsIncoming = CapsIncomingOption();
+
+    public IEnumerable<Option> Options => [_set, _extra, _reset, _replace, _none, _capsIncoming];
+
+    public static Option<bool> CapsIncomingOption() => new("--caps-incoming")
+    {
+        Description = "Confirm a new limit of an account with the normal side debit, where it caps what comes in.",
+    };
 
     /// <summary>True if the change depends on the account's present limits or its asset.</summary>
     public bool NeedAccount(CommandSession session) => session.Has(_replace) || KeepOtherLimits(session) || ChangePeriods(session);
@@ -33,8 +41,9 @@ internal sealed class DebitLimitOptions
 
     public bool RemoveAll(CommandSession session) => session.Get(_none);
 
-    /// <summary>True if a limit is set or changed, and not only removed.</summary>
-    public bool SetLimit(CommandSession session) => Given(session, _set).Concat(Given(session, _replace)).Any(typed => !typed.IsRemoval);
+    /// <summary>The periods of the limits that <c>--set-limit</c> removes; null for none.</summary>
+    public LimitPeriod[]? RemovalsOf(CommandSession session) =>
+        Given(session, _set).Where(typed => typed.IsRemoval).Select(typed => typed.Per).ToArray() is [_, ..] periods ? periods : null;
 
     /// <exception cref="CliException">The options contradict each other.</exception>
     public void Check(CommandSession session)
@@ -65,7 +74,7 @@ internal sealed class DebitLimitOptions
 
         if (session.Has(_replace))
         {
-            return [.. session.Get(_replace).Select(typed => typed.ApplyTo(EmptyLimit(typed.Per), account.Asset, session.Output))];
+            return [.. session.Get(_replace).Select(typed => typed.ApplyTo(NewLimit(session, typed.Per), account.Asset, session.Output))];
         }
 
         if (!session.Has(_set))
@@ -84,7 +93,7 @@ internal sealed class DebitLimitOptions
 
             var present = typed.Amount is null
                 ? RequireLimit(account, typed.Per).ToLimit()
-                : limits.GetValueOrDefault(typed.Per, EmptyLimit(typed.Per));
+                : limits.GetValueOrDefault(typed.Per, NewLimit(session, typed.Per));
             limits[typed.Per] = typed.ApplyTo(present, account.Asset, session.Output);
         }
 
@@ -106,7 +115,7 @@ internal sealed class DebitLimitOptions
         ];
     }
 
-    /// <summary>A phrase for each limit, start day and warning that <c>--debit-limit</c> removes by not naming it.</summary>
+    /// <summary>A phrase for each start day and warning that <c>--debit-limit</c> removes by not naming it.</summary>
     public IEnumerable<string> LossesOf(CommandSession session, AccountDetails account)
     {
         if (!session.Has(_replace))
@@ -117,11 +126,8 @@ internal sealed class DebitLimitOptions
         foreach (var limit in account.DebitLimits ?? [])
         {
             var name = $"the limit of {Texts.Money(limit.Amount, account.Asset)} a {LimitPeriods.NameOf(limit.Per)}";
-            if (Array.Find(session.Get(_replace), typed => typed.Per == limit.Per) is not { } given)
-            {
-                yield return $"{name}, of which {Texts.Money(limit.Used, account.Asset)} is used";
-            }
-            else if (given.OmittedSettingsOf(limit).ToArray() is [_, ..] settings)
+            var given = Array.Find(session.Get(_replace), typed => typed.Per == limit.Per);
+            if (given?.OmittedSettingsOf(limit).ToArray() is [_, ..] settings)
             {
                 yield return $"{string.Join(" and ", settings)} from {name}";
             }
@@ -132,7 +138,8 @@ internal sealed class DebitLimitOptions
 
     private static T[] Given<T>(CommandSession session, Option<T[]> option) => session.Get(option) ?? [];
 
-    private static DebitLimit EmptyLimit(LimitPeriod period) => new(period, Amount.Zero);
+    private DebitLimit NewLimit(CommandSession session, LimitPeriod period) =>
+        new(period, Amount.Zero) { CapsIncoming = session.Get(_capsIncoming) };
 
     private static DebitLimitUsage RequireLimit(AccountDetails account, LimitPeriod period)
     {

@@ -3,7 +3,7 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary>The scheduled payments of a frozen account. They post despite the freeze.</summary>
+/// <summary>The scheduled payments of a frozen account. Those that fall due meanwhile post when the freeze ends.</summary>
 internal sealed class ScheduledPayments(CommandSession session, AccountDetails account)
 {
     private const int MaxShown = 100;
@@ -20,19 +20,19 @@ internal sealed class ScheduledPayments(CommandSession session, AccountDetails a
             var calendar = await session.ShownCalendarAsync();
             var total = _found.Aggregate(BigInteger.Zero, (sum, one) => sum + one.Amount);
             session.Output.Note(
-                $"Warning: scheduled payments still post from the frozen account '{account.Id}'. "
+                $"The scheduled payments of '{account.Id}' wait until its freeze ends. "
                 + $"Open: {Texts.Number(_found.Count)}, of {Texts.Money(total, account.Asset)}.");
             foreach (var (due, id, amount) in _found.OrderBy(one => one.Due).Take(MaxShown))
             {
                 session.Output.Note($"  {calendar.Show(due)}  {id}  {Texts.Money(amount, account.Asset)}");
             }
 
-            session.Output.Note($"To stop one, run 'synod transaction void ID{where}'.");
+            session.Output.Note($"To cancel one, run 'synod transaction void ID{where}'.");
         }
 
         if (gap is not null)
         {
-            session.Output.Note($"Warning: scheduled payments still post from a frozen account, and not all could be listed. {gap}");
+            session.Output.Note($"Scheduled payments wait until the freeze ends, and not all could be listed. {gap}");
         }
         else if (_found.Count > MaxShown)
         {

@@ -62,9 +62,10 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
     /// <exception cref="CliException">A purge would destroy more than the export has.</exception>
     public async Task RequireExportedAsync(string path, AuditReport[] exported)
     {
-        // In this order, a transaction that posts meanwhile shows in the list or in the blocks.
-        var soon = Timestamp.From(session.Host.Clock.GetUtcNow() + Margin);
-        if ((await ScheduledAsync()).Where(time => time <= soon).ToArray() is [_, ..] due)
+        // In this order, a transaction that posts meanwhile shows in the list or in the blocks. One that is long overdue is held back by
+        // a freeze, which cannot end in a sealed ledger.
+        var now = session.Host.Clock.GetUtcNow();
+        if ((await ScheduledAsync()).Where(time => (time.ToDateTimeOffset() - now).Duration() <= Margin).ToArray() is [_, ..] due)
         {
             throw Refusal($"A scheduled transaction posts at {due.Max()}, and '{path}' would lack it", "Export again after that time.");
         }

@@ -39,10 +39,6 @@ internal static class LimitTexts
             + $"To raise the limit permanently: {command} --set-limit {value}";
     }
 
-    /// <summary>The notice on a limit of a debit-normal account, where people expect it to cap spending.</summary>
-    public static string OnDebitNormal(string accounts) =>
-        $"Note: '{accounts}' has the normal side debit, so a debit limit caps what comes into it, and not what leaves it.";
-
     // The API counts from Monday as 1, and .NET from Sunday as 0.
     private static string StartOf(LimitPeriod period, int day) => period == LimitPeriod.Week ? $"{(DayOfWeek)(day % 7)}" : $"day {day}";
 }

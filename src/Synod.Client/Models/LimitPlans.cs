@@ -9,6 +9,9 @@ public sealed record LimitPlan(string Prefix, Asset Asset, IReadOnlyList<LimitCh
     /// <summary>True to report the changes without making them.</summary>
     public bool IsDryRun { get; init; }
 
+    /// <summary>Confirms new limits of accounts with the normal side debit: see <see cref="DebitLimit.CapsIncoming"/>.</summary>
+    public bool CapsIncoming { get; init; }
+
     /// <summary>An error message if the plan is malformed; otherwise null.</summary>
     internal string? Problem()
     {

@@ -30,7 +30,7 @@ internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide Norm
 
 internal sealed record ChangeRequest(
     Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, int? Revision, IReadOnlyList<DebitLimit>? DebitLimits,
-    PeriodChange? ThisPeriod);
+    IReadOnlyList<LimitPeriod>? RemoveLimits, PeriodChange? ThisPeriod);
 
 internal readonly record struct TransferRequest(AccountId Debit, AccountId Credit, RequestedAmount? Amount, Timestamp? ExpiresAt = null);
 

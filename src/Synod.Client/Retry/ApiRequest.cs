@@ -23,6 +23,9 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, byte[]? Body, 
     /// <summary>The type of the body.</summary>
     public string ContentType { get; init; } = Json;
 
+    /// <summary>True if it is not sent again after an attempt that may have happened, since it could then undo a later change.</summary>
+    public bool IsAtMostOnce { get; init; }
+
     public static ApiRequest Get(string path, string accept = Json) => new(HttpMethod.Get, path, null, accept, false);
 
     public static ApiRequest Post(string path) => new(HttpMethod.Post, path, null, Json, true);

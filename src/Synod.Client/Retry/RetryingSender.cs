@@ -83,7 +83,8 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
 
             // Retry-After is about the node that answered.
             var retryAfter = addresses.For(routed) == server ? attempt.Answer?.RetryAfter : null;
-            if (!attempt.IsWorthRepeating || !await schedule.WaitAsync(retryAfter, cancellationToken))
+            var mayRepeat = attempt.IsWorthRepeating && !(mayHaveHappened && request.IsAtMostOnce);
+            if (!mayRepeat || !await schedule.WaitAsync(retryAfter, cancellationToken))
             {
                 throw GiveUp(server, attempt, mayHaveHappened, schedule.Attempts);
             }
@@ -247,7 +248,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         var times = attempts == 1 ? "1 attempt" : attempts.ToString(CultureInfo.InvariantCulture) + " attempts";
         if (attempt.Answer is { } answer)
         {
-            var problem = new SynodProblemException(answer.Status, answer.ReadProblem());
+            var problem = new SynodProblemException(answer.Status, answer.ReadProblem()) { FollowsUnknown = mayHaveHappened };
 
             // A refusal by the ledger's rules is final for this id. A refusal of the caller says nothing about earlier attempts.
             return mayHaveHappened && (answer.IsForeign || answer.Status is 401 or 403 or 408 or >= 429)

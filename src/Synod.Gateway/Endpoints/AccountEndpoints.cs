@@ -87,7 +87,7 @@ internal static class AccountEndpoints
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.AccountChanged, ProblemType.AccountNotEmpty,
-                ProblemType.ShardFull, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
+                ProblemType.ShardFull, ProblemType.AmbiguousRequest, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
             ],
         });
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/entries", StatementAsync).Produces<StatementSlice>().Document(new()

@@ -22,7 +22,7 @@ internal static class ChartEndpoints
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.LedgerConflict, ProblemType.ChartChanged, ProblemType.LimitReached,
-                ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
+                ProblemType.AmbiguousRequest, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
             ],
         });
         routes.MapGet(Route, ReadAsync).Produces<ChartDetails>().Document(new()

@@ -28,7 +28,7 @@ internal static class GrantEndpoints
             Tag = TransactionEndpoints.Tag,
             Summary = "Ends, shortens or extends the grants that a transaction gave",
             Description = "It changes all unexpired grants of the transaction, spent ones included. An expired grant never changes, so an "
-                + "end is final. Repeating the request is harmless.",
+                + "end is final. Otherwise the last change wins, so read the grant before you repeat a request whose outcome is unknown.",
             Body = ("GrantExpiryRequest", () => GrantInput.Change),
             Problems =
             [

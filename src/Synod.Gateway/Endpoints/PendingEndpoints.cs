@@ -26,6 +26,7 @@ internal static class PendingEndpoints
                     ProblemType.AlreadyPosted, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired, ProblemType.AlreadyReplaced,
                     ProblemType.AmountExceedsPending, ProblemType.EffectiveInFuture, ProblemType.EffectiveBeforeOriginal,
                     ProblemType.PeriodClosed, ProblemType.LedgerConflict, ProblemType.OutcomeUnknown, ProblemType.AmbiguousRequest,
+                    ProblemType.UpgradeIncomplete,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/void", VoidAsync)
@@ -40,6 +41,7 @@ internal static class PendingEndpoints
                 [
                     ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.NotPending,
                     ProblemType.AlreadyPosted, ProblemType.AlreadyExpired, ProblemType.AlreadyReplaced, ProblemType.OutcomeUnknown,
+                    ProblemType.UpgradeIncomplete,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/reverse", ReverseAsync)

@@ -34,6 +34,8 @@ internal static class AccountInput
             .Optional("debitLimits", LimitInput.Limits, (change, limits) => change with { DebitLimits = limits },
                 "The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. "
                 + "The fields used, extra, left and resetsAt are ignored, so that limits can be sent back as read.")
+            .Optional("removeLimits", LimitInput.Periods, (change, periods) => change with { RemoveLimits = periods },
+                "The periods whose limits to remove. It must name each present limit that a non-empty debitLimits omits.")
             .Add(
                 new("thisPeriod", LimitInput.ThisPeriod, "An extra amount or a reset for one limit's present period. It needs revision."),
                 (change, ref json, ref fields, at, _) => change with { ThisPeriod = LimitInput.ReadThisPeriod(ref json, ref fields, at) });
@@ -47,7 +49,7 @@ internal static class AccountInput
         }
 
         if (!fields.Has("overdraft") && !fields.Has("status") && !fields.Has("metadata") && !fields.Has("debitLimits")
-            && !fields.Has("thisPeriod"))
+            && !fields.Has("removeLimits") && !fields.Has("thisPeriod"))
         {
             errors.Add(CommandSyntax.NothingToChange);
         }
@@ -58,9 +60,9 @@ internal static class AccountInput
             fields.Refuse("debitLimits", ofLimits);
         }
 
-        if (errors.Count == 0 && change.ThisPeriod is not null && CommandSyntax.Problem(change) is { } ofPeriod)
+        if (errors.Count == 0 && CommandSyntax.Problem(change) is { } problem)
         {
-            fields.Refuse("thisPeriod", ofPeriod);
+            fields.Refuse(change.ThisPeriod is null ? "removeLimits" : "thisPeriod", problem);
         }
 
         return change;

@@ -30,6 +30,7 @@ internal static class FieldRules
         "An asset must be a string with a code and its number of decimal places, such as \"USD/2\"";
     public const string NormalSide = "The normal side must be the string \"credit\" or \"debit\"";
     public const string DebitLimits = "The limits must be an array like [{\"per\": \"day\", \"amount\": \"10000\"}]";
+    public const string Periods = "The periods must be an array like [\"month\"]";
     public const string Per = "The period of a limit must be the string \"day\", \"week\" or \"month\"";
     public const string StartDay = "A start day must be a whole number: 1 (Monday) to 7 for a week, and 1 to 31 for a month";
     public const string WarnAtPercent = "The share to warn at must be a whole number from 1 to 100";

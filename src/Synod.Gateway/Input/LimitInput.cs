@@ -21,6 +21,7 @@ internal static class LimitInput
         .Required("amount", MinorUnits, (limit, amount) => limit with { Amount = amount })
         .Optional("startDay", FieldTypes.Whole(1, 31, FieldRules.StartDay), (limit, day) => limit with { StartDay = day })
         .Optional("warnAtPercent", FieldTypes.Whole(1, 100, FieldRules.WarnAtPercent), (limit, at) => limit with { WarnAtPercent = at })
+        .Optional("capsIncoming", FieldTypes.Flag, (limit, flag) => limit with { CapsIncoming = flag })
         .Add(new("used", FieldTypes.AnyText), Ignore)
         .Add(new("extra", FieldTypes.AnyText), Ignore)
         .Add(new("left", FieldTypes.AnyText), Ignore)
@@ -29,6 +30,9 @@ internal static class LimitInput
     /// <summary>An account's limits. The caller checks the list as a whole.</summary>
     public static readonly FieldType<List<DebitLimit>> Limits =
         FieldTypes.ArrayOf(FieldTypes.Model<DebitLimit>(), ReadLimit, FieldRules.DebitLimits, MaxLimits) with { Range = (null, MaxLimits) };
+
+    public static readonly FieldType<List<LimitPeriod>> Periods =
+        FieldTypes.ArrayOf(Per, ReadPeriod, FieldRules.Periods, MaxLimits) with { Range = (null, MaxLimits) };
 
     public static readonly FieldTable<PeriodChange> ThisPeriod =
         new FieldTable<PeriodChange>("A change of the present period of one debit limit. It needs extra or reset.")
@@ -44,6 +48,17 @@ internal static class LimitInput
     {
         using var place = fields.At(field);
         return ThisPeriod.Read(ref json, fields.Errors, new PeriodChange(default, default));
+    }
+
+    private static LimitPeriod ReadPeriod(ref Utf8JsonReader json, InputErrors errors)
+    {
+        if (!LimitPeriods.TryParse(StrictJson.TextOrNull(ref json), out var period))
+        {
+            errors.Add(FieldRules.Per + ".");
+            json.Skip();
+        }
+
+        return period;
     }
 
     private static DebitLimit ReadLimit(ref Utf8JsonReader json, InputErrors errors)

@@ -46,7 +46,7 @@ internal sealed record TransactionRequestBody
     public bool? PastFreeze { get; init; }
 
     [MinLength(1), MaxLength(Transfer.MaxPerTransaction)]
-    [Description("With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens.")]
+    [Description("With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses.")]
     public IReadOnlyList<Amount>? IfRemaining { get; init; }
 
     [Description(ObjectInput.PastLimitsDescription)]

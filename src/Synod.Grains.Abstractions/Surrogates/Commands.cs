@@ -52,7 +52,7 @@ internal record struct StateClosedBalanceSurrogate(AccountId Id, Timestamp Befor
 [GenerateSerializer, Immutable, Alias("synod.ChangeAccount")]
 internal record struct ChangeAccountSurrogate(
     AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, LimitingChange? Limiting,
-    LimitingChange? Extended);
+    LimitingChange? Extended, LimitPeriod[]? RemoveLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.CapturePending")]
 internal record struct CapturePendingSurrogate(
@@ -89,13 +89,15 @@ internal sealed class CommandConverters :
             Status = limiting?.Status ?? surrogate.Status,
             Metadata = limiting?.Metadata ?? surrogate.Metadata,
             DebitLimits = limiting?.DebitLimits,
+            RemoveLimits = surrogate.RemoveLimits,
             ThisPeriod = limiting?.ThisPeriod,
         };
     }
 
     public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value) => new(
         value.Id, value.Revision, value.Overdraft, value.Status, value.Metadata,
-        new LimitingChange(Overdraft: null, Status: null, Metadata: null, value.DebitLimits?.ToArray(), value.ThisPeriod), Extended: null);
+        new LimitingChange(Overdraft: null, Status: null, Metadata: null, value.DebitLimits?.ToArray(), value.ThisPeriod), Extended: null,
+        value.RemoveLimits?.ToArray());
 
     public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>
         new(surrogate.Id, TransfersOf(surrogate), surrogate.Pending, surrogate.Metadata, surrogate.Reference)

@@ -17,7 +17,7 @@ internal record struct AgreementSurrogate(int Attempt, Asset[] Assets, LegVote[]
 [GenerateSerializer, Immutable, Alias("synod.PrepareTransaction")]
 internal record struct PrepareTransactionSurrogate(
     TransactionId Id, int Home, int Attempt, bool IsPending, Transfer[] Transfers, Asset[] Assets, bool PastOverdraft,
-    bool SkipsEmptySource, bool PastFreeze, bool AddsReservation, bool PastLimits);
+    bool SkipsEmptySource, bool PastFreeze, bool AddsReservation, bool PastLimits, bool IsReversal);
 
 [GenerateSerializer, Immutable, Alias("synod.DecideTransaction")]
 internal record struct DecideTransactionSurrogate(Command Transaction, Agreement Agreement, Amount[]? Estimates);
@@ -70,11 +70,12 @@ internal sealed class CrossShardConverters :
         PastFreeze = surrogate.PastFreeze,
         PastLimits = surrogate.PastLimits,
         AddsReservation = surrogate.AddsReservation,
+        IsReversal = surrogate.IsReversal,
     };
 
     public PrepareTransactionSurrogate ConvertToSurrogate(in PrepareTransaction value) => new(
         value.Id, value.Home, value.Attempt, value.IsPending, [.. value.Transfers], [.. value.Assets], value.PastOverdraft,
-        value.SkipsEmptySource, value.PastFreeze, value.AddsReservation, value.PastLimits);
+        value.SkipsEmptySource, value.PastFreeze, value.AddsReservation, value.PastLimits, value.IsReversal);
 
     public DecideTransaction ConvertFromSurrogate(in DecideTransactionSurrogate surrogate) =>
         new(surrogate.Transaction, surrogate.Agreement)

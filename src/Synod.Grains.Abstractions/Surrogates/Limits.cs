@@ -1,7 +1,7 @@
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimit")]
-internal record struct DebitLimitSurrogate(LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent);
+internal record struct DebitLimitSurrogate(LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent, bool CapsIncoming);
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimitUsage")]
 internal record struct DebitLimitUsageSurrogate(
@@ -27,10 +27,15 @@ internal sealed class LimitConverters :
     IConverter<AccountDebitLimit, AccountDebitLimitSurrogate>,
     IConverter<PeriodChange, PeriodChangeSurrogate>
 {
-    public DebitLimit ConvertFromSurrogate(in DebitLimitSurrogate surrogate) =>
-        new(surrogate.Per, surrogate.Amount) { StartDay = surrogate.StartDay, WarnAtPercent = surrogate.WarnAtPercent };
+    public DebitLimit ConvertFromSurrogate(in DebitLimitSurrogate surrogate) => new(surrogate.Per, surrogate.Amount)
+    {
+        StartDay = surrogate.StartDay,
+        WarnAtPercent = surrogate.WarnAtPercent,
+        CapsIncoming = surrogate.CapsIncoming,
+    };
 
-    public DebitLimitSurrogate ConvertToSurrogate(in DebitLimit value) => new(value.Per, value.Amount, value.StartDay, value.WarnAtPercent);
+    public DebitLimitSurrogate ConvertToSurrogate(in DebitLimit value) =>
+        new(value.Per, value.Amount, value.StartDay, value.WarnAtPercent, value.CapsIncoming);
 
     public DebitLimitUsage ConvertFromSurrogate(in DebitLimitUsageSurrogate surrogate) =>
         new(surrogate.Per, surrogate.Amount, surrogate.Used, surrogate.ResetsAt)

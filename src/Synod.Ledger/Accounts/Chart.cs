@@ -84,6 +84,15 @@ public sealed class Chart : IEquatable<Chart>
     public bool Allows(AccountId id, Asset asset, NormalSide side) =>
         RuleOf(id) is { } rule ? rule.Asset is null || (rule.Asset == asset && rule.NormalSide == side) : Rules.Count == 0;
 
+    /// <summary>
+    /// Refuses new rules that add a debit limit to debit-normal accounts without <see cref="DebitLimit.CapsIncoming"/>; otherwise null.
+    /// </summary>
+    public Refusal? RefusalOfLimitsIn(IEnumerable<ChartRule> rules) => rules
+        .Select(rule => DebitLimit.RefusalOfSide(
+            rule.Accounts, rule.NormalSide, rule.DebitLimits ?? [],
+            Rules.FirstOrDefault(old => old.Accounts == rule.Accounts && old.NormalSide == rule.NormalSide)?.DebitLimits ?? []))
+        .FirstOrDefault(refusal => refusal is not null);
+
     /// <summary>A message for each rule that no account can reach.</summary>
     public IReadOnlyList<string> Warnings() =>
     [

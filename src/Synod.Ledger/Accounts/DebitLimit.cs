@@ -20,6 +20,13 @@ public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
 
+    /// <summary>
+    /// Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is omitted in
+    /// responses.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool CapsIncoming { get; init; }
+
     /// <summary>True for a week or an anniversary month. Other limits have the periods of their shard.</summary>
     internal bool HasOwnPeriods => Per == LimitPeriod.Week || StartDay > 1;
 
@@ -45,12 +52,34 @@ public readonly record struct DebitLimit(LimitPeriod Per, Amount Amount)
         return limits.Select(limit => limit.Problem()).FirstOrDefault(problem => problem is not null);
     }
 
-    /// <summary>Valid limits as an entry has them: the shortest period first, without a start day of 1, and null for none.</summary>
+    /// <summary>Refuses a new limit of a debit-normal account that lacks <see cref="CapsIncoming"/>; otherwise null.</summary>
+    /// <param name="accounts">The account's id, or a pattern of ids.</param>
+    /// <param name="side">The normal side.</param>
+    /// <param name="given">The limits of a request.</param>
+    /// <param name="present">The limits before it.</param>
+    internal static Refusal? RefusalOfSide(
+        string accounts, NormalSide? side, IEnumerable<DebitLimit> given, IEnumerable<DebitLimit> present)
+    {
+        if (side != NormalSide.Debit || given.All(limit => limit.CapsIncoming || present.Any(old => old.Per == limit.Per)))
+        {
+            return null;
+        }
+
+        return new(
+            RefusalCode.AmbiguousRequest,
+            $"'{accounts}' has the normal side debit, so a debit limit caps what comes into it, and not what leaves it. If you mean that, "
+            + "as for an expense account, give the limit \"capsIncoming\": true (--caps-incoming in the CLI's account commands).");
+    }
+
+    /// <summary>
+    /// Valid limits as an entry has them: the shortest period first, without a start day of 1 or <see cref="CapsIncoming"/>, and null for
+    /// none.
+    /// </summary>
     internal static ValueList<DebitLimit>? InOrder(IEnumerable<DebitLimit> limits)
     {
         var sorted = limits
             .OrderBy(limit => Array.IndexOf(LimitPeriods.InOrder, limit.Per))
-            .Select(limit => limit.StartDay == 1 ? limit with { StartDay = null } : limit)
+            .Select(limit => limit with { StartDay = limit.StartDay == 1 ? null : limit.StartDay, CapsIncoming = false })
             .ToArray();
         return sorted is [] ? null : new(sorted);
     }

@@ -6,6 +6,7 @@ namespace Synod.Ledger;
 internal sealed partial class AuditBooks
 {
     private readonly List<(ulong Position, ClosedBalanceStated Entry)> _closedBalances = [];
+    private readonly Dictionary<string, string> _freezeNotes = new(StringComparer.Ordinal);
     private (string[] Pattern, ChartRule Rule)[] _rules = [];
     private Timestamp _closedBefore;
 
@@ -66,11 +67,28 @@ internal sealed partial class AuditBooks
             case ResolutionEntry end when _reserved.GetValueOrDefault(end.Id) is { Additions.PostAt: { } date } reserved:
                 var isPostedAsDue = end is PendingPosted posted && posted.Transfers.Equals(reserved.Transfers)
                     && end.EffectiveAt == (date > _closedBefore ? date : _closedBefore);
-                return (end.Timestamp < date ? end is not PendingExpired : isPostedAsDue) ? null : $"'{end.Id}' is to post at {date}.";
+                var isByClient = end is not PendingExpired && (end.Timestamp < date || PaysFromFrozen(reserved));
+                return isByClient || (end.Timestamp >= date && isPostedAsDue) ? null : $"'{end.Id}' is to post at {date}.";
+            case SettingChanged note when note.Name.StartsWith("freezes/", StringComparison.Ordinal):
+                _freezeNotes[note.Name] = note.Value;
+                return null;
             default:
                 return null;
         }
     }
+
+    private bool PaysFromFrozen(TransactionReserved reserved) => reserved.Transfers
+        .SelectMany(one => new[] { one.Debit, one.Credit })
+        .Any(id => reserved.Transfers.NetDebitOf(id).Sign switch
+        {
+            > 0 => IsFrozen(id, NormalSide.Credit, "debit"),
+            < 0 => IsFrozen(id, NormalSide.Debit, "credit"),
+            _ => false,
+        });
+
+    private bool IsFrozen(AccountId id, NormalSide normalSide, string side) => _accounts.TryGetValue(id, out var account)
+        ? account.IsFrozen && account.NormalSide == normalSide
+        : _freezeNotes.ContainsValue($"{id} {side}");
 
     private string? TotalProblem(TransactionEntry entry)
     {

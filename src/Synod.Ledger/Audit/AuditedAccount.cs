@@ -32,6 +32,8 @@ internal sealed class AuditedAccount(AccountOpened opened)
 
     public bool IsClosed => _status == AccountStatus.Closed;
 
+    public bool IsFrozen => _status == AccountStatus.Frozen;
+
     /// <summary>The lowest and the highest balance that its reservations and holds can lead to.</summary>
     public (BigInteger Lowest, BigInteger Highest) Range
     {

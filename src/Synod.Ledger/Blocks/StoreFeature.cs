@@ -31,6 +31,10 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A warning of a debit limit whose use has fallen below the threshold since its last one, and reached it again.</summary>
     internal static StoreFeature RepeatedWarning { get; } = new(StoreFormats.WithRepeatedWarnings, "a debit limit that warns again");
 
+    /// <summary>A client's post, capture or void of a scheduled payment that a freeze has held back past its date.</summary>
+    internal static StoreFeature EndedOverdue { get; } =
+        new(StoreFormats.WithOverdueEnds, "a post or void of a scheduled payment that a freeze holds back");
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.

@@ -42,6 +42,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs know member lists of version 3.</summary>
     internal const int WithThirdMemberList = 12;
 
+    /// <summary>The first format whose programs let a client end a scheduled payment after its date.</summary>
+    internal const int WithOverdueEnds = 12;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>

@@ -40,9 +40,16 @@ public sealed record ChangeAccount(AccountId Id, int? Revision) : Command
     /// <summary>The client's metadata for it.</summary>
     public Metadata? Metadata { get; init; }
 
-    /// <summary>Its debit limits from now on, at most one for each period; empty for none. A changed limit keeps what is used.</summary>
+    /// <summary>
+    /// Its debit limits from now on, at most one for each period; empty for none. A changed limit keeps what is used. Any other list is
+    /// refused if it omits a present limit that <see cref="RemoveLimits"/> does not name.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DebitLimit>? DebitLimits { get; init; }
+
+    /// <summary>The periods whose debit limits it loses, with their use. Without <see cref="DebitLimits"/>, the others stay.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LimitPeriod>? RemoveLimits { get; init; }
 
     /// <summary>An extra amount or a reset for the present period of one of its limits. It needs a <see cref="Revision"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

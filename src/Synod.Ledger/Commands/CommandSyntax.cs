@@ -168,6 +168,18 @@ public static class CommandSyntax
             : "The normal side must be credit or debit.";
     }
 
+    private static string? ProblemOfRemoval(ChangeAccount change, LimitPeriod period)
+    {
+        if (!LimitPeriods.IsKnown(period))
+        {
+            return "A period in removeLimits must be day, week or month.";
+        }
+
+        return change.ThisPeriod?.Per == period || change.DebitLimits?.Any(limit => limit.Per == period) == true
+            ? $"The request both changes and removes the limit per {LimitPeriods.NameOf(period)}."
+            : null;
+    }
+
     private static string? ProblemOf(ChangeAccount change)
     {
         if (change.Id == default)
@@ -175,7 +187,7 @@ public static class CommandSyntax
             return "The account id is missing.";
         }
 
-        if (change is { Overdraft: null, Status: null, Metadata: null, DebitLimits: null, ThisPeriod: null })
+        if (change is { Overdraft: null, Status: null, Metadata: null, DebitLimits: null, RemoveLimits: null or [], ThisPeriod: null })
         {
             return NothingToChange;
         }
@@ -188,6 +200,11 @@ public static class CommandSyntax
         if (change.DebitLimits is { } limits && DebitLimit.ProblemOf(limits) is { } ofLimits)
         {
             return ofLimits;
+        }
+
+        if (change.RemoveLimits?.Select(period => ProblemOfRemoval(change, period)).FirstOrDefault(one => one is not null) is { } ofRemoval)
+        {
+            return ofRemoval;
         }
 
         if (change.ThisPeriod?.ProblemIn(change) is { } ofPeriod)

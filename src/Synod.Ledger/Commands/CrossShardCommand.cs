@@ -35,6 +35,9 @@ public sealed record PrepareTransaction(
 
     /// <summary>True for the leg of a reservation that replaces none. A shard whose memory is full refuses only such a leg.</summary>
     public bool AddsReservation { get; init; }
+
+    /// <summary>True for the leg of a reversal. It takes only permanent money, so it may debit an account that has grants.</summary>
+    public bool IsReversal { get; init; }
 }
 
 /// <summary>Asks the home to commit a transaction, after all participants have agreed.</summary>

@@ -23,7 +23,7 @@ public static class ExtendedOptions
     {
         SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze || submit.PastLimits,
         ReverseTransaction reverse => reverse.PastFreeze || reverse.PastLimits,
-        ChangeAccount change => change.DebitLimits is not null || change.ThisPeriod is not null,
+        ChangeAccount change => change.DebitLimits is not null || change.RemoveLimits is not null || change.ThisPeriod is not null,
         _ => command is PostPending { Total: not null } or CapturePending { Total: not null },
     };
 

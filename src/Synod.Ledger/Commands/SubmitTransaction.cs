@@ -73,8 +73,9 @@ public sealed record SubmitTransaction(
     public TransactionId? Replaces { get; init; }
 
     /// <summary>
-    /// With <see cref="Replaces"/>: that pending transaction's remaining amounts as the caller has read them; null for any. If a capture
-    /// has changed them, the refusal is <see cref="RefusalCode.RemainingChanged"/>. It is not stored, and a retry does not compare it.
+    /// With <see cref="Replaces"/>: that pending transaction's remaining amounts as the caller has read them; null for those that it first
+    /// reserved. If a capture has changed them, the refusal is <see cref="RefusalCode.RemainingChanged"/>. It is not stored, and a retry
+    /// does not compare it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Amount>? IfRemaining

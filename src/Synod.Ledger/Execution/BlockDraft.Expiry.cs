@@ -2,7 +2,7 @@ namespace Synod.Ledger;
 
 /// <content> Reservations that are due. Only a portion expires in each block, so that commands never wait long. A due reservation that has
 /// not expired yet blocks nothing: it expires first if a command needs its funds, or names its id. One with a date to post at ends by the
-/// same steps, but is posted. </content>
+/// same steps, but is posted, unless a freeze holds it back. </content>
 public sealed partial class BlockDraft
 {
     // How many more reservations may expire on behalf of commands.
@@ -91,7 +91,7 @@ public sealed partial class BlockDraft
     }
 
     private bool TryExpireIfDue(TransactionId id) =>
-        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !reservation.IsDue(Timestamp) || TryExpire(reservation);
+        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !Overlay.MustEnd(reservation) || TryExpire(reservation);
 
     private bool TryExpireOnBothSides(AccountId id) =>
         TryExpireOn(new AccountSide(id, IsDebit: true)) && TryExpireOn(new AccountSide(id, IsDebit: false));
@@ -99,7 +99,7 @@ public sealed partial class BlockDraft
     /// <summary>Expires all due reservations on one side of an account; false if the block has no room.</summary>
     private bool TryExpireOn(AccountSide side)
     {
-        while (Overlay.Pendings.FirstDueOf(side, Timestamp) is { } reservation)
+        while (Overlay.FirstDueOf(side) is { } reservation)
         {
             if (!TryExpire(reservation))
             {
@@ -118,9 +118,10 @@ public sealed partial class BlockDraft
     /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
     private bool TryStage(Command command, Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
     {
+        var passesLimits = ExtendedOptions.IsPastLimits(command) || Overlay.OnlyPassesThroughLimits(command, entry);
         for (var limit = 1; ; limit *= 2)
         {
-            refusal = Overlay.StageOnTrial(entry, release, frozen, ExtendedOptions.IsPastLimits(command), Calendar);
+            refusal = Overlay.StageOnTrial(entry, release, frozen, passesLimits, Calendar);
             if (refusal?.Code == RefusalCode.DayNotBegun && StageNextDay() is { } day)
             {
                 return TryAppendWithoutAuthor(day) && TryStage(command, entry, release, frozen, out refusal);
@@ -155,7 +156,7 @@ public sealed partial class BlockDraft
     /// <param name="held">The side of an account whose reservations may have caused the refusal; null for none.</param>
     private Reservation? FirstDueFor(Refusal refusal, AccountSide? held)
     {
-        if (held is { } side && Overlay.Pendings.FirstDueOf(side, Timestamp) is { } holding)
+        if (held is { } side && Overlay.FirstDueOf(side) is { } holding)
         {
             return holding;
         }
@@ -166,7 +167,7 @@ public sealed partial class BlockDraft
         }
 
         var income = new AccountSide(payer, IsDebit: account.NormalSide == NormalSide.Debit);
-        return Overlay.Pendings.FirstDueOf(income, Timestamp, onlyScheduled: true);
+        return Overlay.FirstDueOf(income, onlyScheduled: true);
     }
 
     /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>

@@ -37,7 +37,7 @@ internal readonly ref partial struct CommandDecider
         var overdraft = change.Overdraft ?? account.Overdraft;
         var status = change.Status ?? account.Status;
         var presentLimits = overlay.LimitsOf(change.Id);
-        var limits = change.DebitLimits is { } given ? DebitLimit.InOrder(given) : presentLimits;
+        var limits = LimitsAfter(change, presentLimits);
         var isSame = overdraft == account.Overdraft && status == account.Status && Equals(limits, presentLimits)
             && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
 
@@ -51,6 +51,11 @@ internal readonly ref partial struct CommandDecider
         if (behind != 0)
         {
             return Decision.Refused(Refusals.AccountChanged(account));
+        }
+
+        if (RefusalOfLimits(change, account, presentLimits ?? Enumerable.Empty<DebitLimit>()) is { } unmeant)
+        {
+            return Decision.Refused(unmeant);
         }
 
         if (change.ThisPeriod is { } period && RefusalOfPeriod(change.Id, period) is { } stale)
@@ -69,6 +74,25 @@ internal readonly ref partial struct CommandDecider
             DebitLimits = limits,
         };
         return TryWithPeriods(change, entry);
+    }
+
+    private static ValueList<DebitLimit>? LimitsAfter(ChangeAccount change, ValueList<DebitLimit>? present) =>
+        (change.DebitLimits ?? present) is { } limits
+            ? DebitLimit.InOrder(limits.Where(limit => change.RemoveLimits?.Contains(limit.Per) != true))
+            : null;
+
+    /// <summary>Refuses a change that drops a limit without saying so, or whose new limit would cap income without saying so.</summary>
+    private static Refusal? RefusalOfLimits(ChangeAccount change, Account account, IEnumerable<DebitLimit> present)
+    {
+        if (change.DebitLimits is not [_, ..] given)
+        {
+            return null;
+        }
+
+        var named = given.Select(limit => limit.Per).Concat(change.RemoveLimits ?? []);
+        return present.Select(limit => limit.Per).Except(named).ToArray() is [var omitted, ..]
+            ? LimitRefusals.Omitted(account.Id, omitted)
+            : DebitLimit.RefusalOfSide(account.Id.Value, account.NormalSide, given, present);
     }
 
     /// <summary>True if a change's present period is as it asks. A reset is so only if the revision after the named one made it.</summary>

@@ -89,6 +89,11 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(refusal);
         }
 
+        if (!prepare.IsReversal && overlay.FindDebitedHolder(prepare.Transfers) is { } holder)
+        {
+            return Decision.Refused(GrantRefusals.DrawApart(holder, prepare.Home));
+        }
+
         return Decision.Try(new TransactionPrepared(
             Time, prepare.Id, prepare.Home, prepare.Attempt, prepare.IsPending, prepare.Transfers, prepare.Assets)
         {

@@ -64,7 +64,17 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.ReplacedRefund(replaced));
         }
 
-        // The home decides every capture too, so none can come between this check and the release.
+        if (reservation.IsDue(Time) && !overlay.MustEnd(reservation))
+        {
+            return Decision.Refused(Refusals.ReplacedOverdue(replaced));
+        }
+
+        // The home decides every capture too, so none can come between these checks and the release.
+        if (submit.IfRemaining is null && reservation.LastCapture is not null)
+        {
+            return Decision.Refused(Refusals.Captured(reservation));
+        }
+
         if (submit.IfRemaining is { } read && !read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount)))
         {
             return Decision.Refused(Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]));

@@ -13,6 +13,10 @@ internal static class GrantRefusals
         $"Both accounts of a grant must be on the transaction's home, shard {home.Number}, and '{id}' is not. Give through an account "
         + "on the receiver's shard, and put the grant first.");
 
+    public static Refusal DrawApart(AccountId holder, int home) => Against(
+        $"The grants of '{holder}' must pay first, and only its own shard can draw from them. Shard {home} decides this transaction. "
+        + "Debit that account first, and keep any bounds or formulas on its shard. Or send one transaction for each payer.");
+
     public static Refusal GiverDraws(int transfer, AccountId giver) => Against(
         $"Transfer {transfer} has expiresAt, and would draw from the grants of '{giver}'. Give from an account without grants.");
 

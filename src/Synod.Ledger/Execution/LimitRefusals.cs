@@ -22,6 +22,11 @@ internal static class LimitRefusals
     public static Refusal NoLimit(AccountId id, LimitPeriod period) =>
         new(RefusalCode.AccountChanged, $"The account '{id}' has no debit limit per {LimitPeriods.NameOf(period)}.");
 
+    public static Refusal Omitted(AccountId id, LimitPeriod period) => new(
+        RefusalCode.AmbiguousRequest,
+        $"The account '{id}' has a debit limit per {LimitPeriods.NameOf(period)}, which the new limits omit. Send it too, or name it in "
+        + $"removeLimits. In the CLI, --set-limit keeps the other limits, and --set-limit {LimitPeriods.NameOf(period)}=none removes it.");
+
     public static Refusal OtherPeriod(AccountId id, PeriodChange change, Timestamp end) => new(
         RefusalCode.AccountChanged,
         $"The present {LimitPeriods.NameOf(change.Per)} of the account '{id}' resets at {end}, not at {change.ResetsAt}.");

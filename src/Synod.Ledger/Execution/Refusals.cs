@@ -72,6 +72,17 @@ internal static class Refusals
     public static Refusal ReplacedRefund(TransactionId id) =>
         new(RefusalCode.NotReplaceable, $"The reservation '{id}' is a refund, which cannot be replaced. Void it, and refund again.");
 
+    public static Refusal ReplacedOverdue(TransactionId id) => new(
+        RefusalCode.NotReplaceable, $"The reservation '{id}' is due, and waits for the end of a freeze. Post or void it instead.");
+
+    public static Refusal Captured(Reservation reservation) => new(
+        RefusalCode.RemainingChanged,
+        $"A part of the reservation '{reservation.Id}' is captured, and stays posted. Leave it out of the new amounts, and send the "
+        + "remaining amounts as ifRemaining (--if-remaining in the CLI).")
+    {
+        Remaining = new([.. reservation.Transfers.Select(transfer => transfer.Amount)]),
+    };
+
     public static Refusal RemainingChanged(Reservation reservation, IReadOnlyList<Amount> read, Asset?[] assets) =>
         new(RefusalCode.RemainingChanged, $"The reservation '{reservation.Id}' has other remaining amounts than ifRemaining.")
         {

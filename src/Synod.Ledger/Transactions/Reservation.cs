@@ -24,6 +24,12 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     /// <param name="index">The position of the entry that posts it.</param>
     internal Reservation Without(TransferList part, ulong index) => this with { Transfers = Transfers.Less(part), LastCapture = index };
 
+    /// <summary>True if it is scheduled, and would lower the balance of a frozen account. It stays open until the freeze ends.</summary>
+    /// <param name="isFrozen">Whether a freeze forbids amounts on a side of an account.</param>
+    internal bool IsHeldBack(Func<AccountSide, bool> isFrozen) => PostsWhenDue
+        && (Transfers.Any(one => isFrozen(AccountSide.OfDebit(one)) && Transfers.NetDebitOf(one.Debit) > 0)
+            || Transfers.Any(one => isFrozen(AccountSide.OfCredit(one)) && Transfers.NetDebitOf(one.Credit) < 0));
+
     /// <summary>True if it has expired for a block of this time, which may not post or void it.</summary>
     public bool IsDue(Timestamp blockTime) => Expiry is { } expiry && expiry <= blockTime;
 }

@@ -36,6 +36,10 @@ public sealed class TransferList(IReadOnlyList<Transfer> items) : ValueList<Tran
         return new TransferList(part);
     }
 
+    /// <summary>An account's debits in these transfers, less its credits.</summary>
+    internal BigInteger NetDebitOf(AccountId id) => this.Aggregate(
+        BigInteger.Zero, (sum, one) => sum + (one.Debit == id ? one.Amount.Value : 0) - (one.Credit == id ? one.Amount.Value : 0));
+
     /// <summary>The same transfers less a part of each.</summary>
     public TransferList Less(TransferList part) => new([.. this.Zip(
         part, (transfer, less) => transfer with { Amount = new Amount(checked(transfer.Amount.Value - less.Amount.Value)) })]);

@@ -70,6 +70,43 @@ internal static class BatchOrder
         return end;
     }
 
+    /// <summary>
+    /// Returns where a slice must end so that no two of its commands create the same transaction. They would run concurrently, and abort
+    /// each other's attempts.
+    /// </summary>
+    public static int EndBeforeSameId(IReadOnlyList<Command> commands, int first, int end)
+    {
+        if (end - first < 2 || (commands is TransactionBatch batch && HasDistinctIds(batch, first, end)))
+        {
+            return end;
+        }
+
+        var ids = new HashSet<TransactionId>();
+        for (var i = first; i < end; i++)
+        {
+            if (TransactionRouter.NewId(commands[i]) is { } id && !ids.Add(id))
+            {
+                return i;
+            }
+        }
+
+        return end;
+    }
+
+    // Uses the batch's own index of ids, which routing needs anyway.
+    private static bool HasDistinctIds(TransactionBatch batch, int first, int end)
+    {
+        for (var i = first; i < end; i++)
+        {
+            if (batch.Find(batch.IdOf(i)) != i)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private static bool MayDependOnOrder(CommandResult result) => result is CommandResult.Refused
     {
         Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound

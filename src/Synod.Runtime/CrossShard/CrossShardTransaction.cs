@@ -333,7 +333,7 @@ internal sealed class CrossShardTransaction(
     {
         await AbortAsync();
         var isOfStatus = why.Code is RefusalCode.AccountClosed or RefusalCode.AccountFrozen;
-        var isOfAmount = why.Code is RefusalCode.InsufficientFunds or RefusalCode.DebitLimitExceeded;
+        var isOfAmount = why.Code is RefusalCode.InsufficientFunds or RefusalCode.DebitLimitExceeded or RefusalCode.AgainstGrant;
         if (_total is not null && (isOfStatus || isOfAmount) && await TryEstimateAgainAsync())
         {
             return _contention.IsOver ? (false, Contention.GivenUp(why)) : (true, null);
@@ -469,6 +469,7 @@ internal sealed class CrossShardTransaction(
         PastLimits = command is SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true },
         SkipsEmptySource = _skipsEmptySource,
         AddsReservation = _isPending && command is not SubmitTransaction { Replaces: not null },
+        IsReversal = command is ReverseTransaction,
     };
 
     private DecideTransaction Decide(Agreement agreement) => _formulas is null && command is not SubmitTransaction { Bounds: not null }

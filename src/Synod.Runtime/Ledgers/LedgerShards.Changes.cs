@@ -6,7 +6,7 @@ public sealed partial class LedgerShards
     /// <summary>
     /// Delays the response to an account change until the account's older prepared legs (its parts of unfinished cross-shard transactions)
     /// are resolved. The change must apply to every transaction that is decided after the response, but those legs were checked before the
-    /// change and could be decided later.
+    /// change and could be decided later. A change of the status must also reach the shards that decide the account's scheduled payments.
     /// </summary>
     private async Task<CommandResult> ResolveBeforeAsync(IShard shard, ChangeAccount change, CommandResult.Done done)
     {
@@ -19,7 +19,8 @@ public sealed partial class LedgerShards
             {
                 var holds = await shard.HoldsOfAsync([change.Id], CancellationToken.None);
                 var before = holds.Where(hold => hold.Position < done.Place.Index).ToArray();
-                if ((await _across.Resolver.ResolveAsync(shard, before, CancellationToken.None)).Undecided.Count == 0)
+                var open = await _across.Resolver.ResolveAsync(shard, before, CancellationToken.None);
+                if (open.Undecided.Count == 0 && (change.Status is null || await TryNoteFreezeAsync(shard, change, open.Reserved)))
                 {
                     return done;
                 }
@@ -32,6 +33,40 @@ public sealed partial class LedgerShards
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
             return new CommandResult.Failed(new OutcomeUnknownException(Open));
+        }
+    }
+
+    /// <summary>Brings the other shards' <see cref="FreezeNote"/> of an account up to date. Returns false if it must be repeated.</summary>
+    /// <param name="own">The account's shard.</param>
+    /// <param name="change">The change of its status.</param>
+    /// <param name="pending">The account's legs of pending transactions.</param>
+    private async Task<bool> TryNoteFreezeAsync(IShard own, ChangeAccount change, IReadOnlyList<Hold> pending)
+    {
+        // Any shard may have the note of an earlier freeze.
+        var homes = change.Status == AccountStatus.Frozen
+            ? pending.Select(hold => shards[hold.Home]).Distinct()
+            : shards.Where(shard => shard != own);
+        var name = FreezeNote.NameOf(change.Id);
+        return Array.TrueForAll(await Task.WhenAll(homes.Select(TryNoteAsync)), isNoted => isNoted);
+
+        // The account is read after the note, and both again after a write. So concurrent changes leave the note of the last one.
+        async Task<bool> TryNoteAsync(IShard home)
+        {
+            await home.ConfirmAsync(CancellationToken.None);
+            var note = (await home.SettingsAsync(CancellationToken.None)).FirstOrDefault(setting => setting.Name == name);
+            if (note is null && change.Status != AccountStatus.Frozen)
+            {
+                return true;
+            }
+
+            var text = FreezeNote.TextOf((await own.ReadAccountsAsync([change.Id], CancellationToken.None))[0].View!.Account);
+            if (note?.Value == text)
+            {
+                return true;
+            }
+
+            await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], CancellationToken.None);
+            return false;
         }
     }
 

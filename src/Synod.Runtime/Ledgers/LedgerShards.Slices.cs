@@ -79,6 +79,7 @@ public sealed partial class LedgerShards
             cost += MemoryCosts.AcrossShards(commands, end++);
         }
 
+        end = BatchOrder.EndBeforeSameId(commands, first, end);
         return (ExtendedOptions.HaveReplacements(commands) ? BatchOrder.EndBeforeRival(commands, first, end) : end, cost);
     }
 

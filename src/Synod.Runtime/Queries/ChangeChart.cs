@@ -79,6 +79,11 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
             throw new RefusedException(new(RefusalCode.ChartChanged, $"The chart was changed: its revision is {current.Revision}."));
         }
 
+        if (current.RefusalOfLimitsIn(Rules) is { } refusal)
+        {
+            throw new RefusedException(refusal);
+        }
+
         var next = others.Append(current).Max(chart => chart.Revision) + 1;
         var chart = isSame && Array.TrueForAll(others, other => other.Revision < current.Revision || other.Equals(current))
             ? current

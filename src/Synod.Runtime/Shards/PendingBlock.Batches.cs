@@ -33,6 +33,7 @@ internal sealed partial class PendingBlock
         var entries = target.EntryCount;
         var start = _executed.Count;
         target.ActFor(source.Author);
+        var atomic = source.Validity.IsAtomic ? new AtomicBatchRule(target.FirstIndex + (ulong)entries) : null;
         var previewBytes = 0L;
         for (var item = first; item < first + count; item++)
         {
@@ -45,13 +46,9 @@ internal sealed partial class PendingBlock
                 return true;
             }
 
-            var hasRoom = TryExecute(target, source[item], history, entropy, out var executed);
-            var refusal = hasRoom ? null : TooLarge;
-            if (hasRoom && source.Validity.IsAtomic && executed.Other is Outcome.Refused refused)
-            {
-                refusal = refused.Why;
-            }
-
+            var command = source[item];
+            var hasRoom = TryExecute(target, command, history, entropy, out var executed);
+            var refusal = hasRoom ? atomic?.After(item, command, executed.Other) : TooLarge with { Item = item };
             if (refusal is null)
             {
                 _executed.Add(target == draft ? executed : AsPreview(executed, target));
@@ -62,7 +59,7 @@ internal sealed partial class PendingBlock
             _executed.RemoveRange(start, _executed.Count - start);
             if (hasRoom || entries == 0)
             {
-                RefuseAll(piece, refusal with { Item = item });
+                RefuseAll(piece, refusal);
             }
             else
             {

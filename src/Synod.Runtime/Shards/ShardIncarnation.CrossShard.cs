@@ -126,7 +126,7 @@ internal sealed partial class ShardIncarnation
     private async ValueTask ExpireAsync(IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
         var now = Now();
-        var due = _chain.Read(s => holds.Where(h => s.TryGetPending(h.Id, out var reservation) && reservation.IsDue(now)).ToArray());
+        var due = _chain.Read(s => holds.Where(h => s.TryGetPending(h.Id, out var one) && one.IsDue(now) && !s.HoldsBack(one)).ToArray());
         if (due.Length > 0)
         {
             // Send an abort, only to trigger the expiry: any command that names an overdue pending transaction makes it expire. An abort

@@ -116,6 +116,11 @@ public sealed class CardWalkTests : IDisposable
 
     private async Task SubmitAsync(SynodClient client, SubmitTransaction payment)
     {
+        if (_model.Open.Exists(open => open.Id == payment.Replaces))
+        {
+            payment = payment with { IfRemaining = (await client.ReadTransactionAsync(Bank, payment.Replaces!.Value)).Remaining };
+        }
+
         (_model, var expected) = _model.Submit(payment);
         var result = Assert.Single(await client.SubmitManyAsync(Bank, [payment]).IncludingFailures());
         Assert.Equal((_step, expected), (_step, result.Problem?.Code ?? "done"));

@@ -34,8 +34,8 @@ public sealed class DebitLimitTests : IDisposable
         await RunAsync(app.Url, $"{Pay} --id second --amount 30.00");
 
         Assert.Matches("waiting does not help: raise the limit", await RefusalAsync(app.Url, $"{Pay} --id third --amount 120.00"));
-        var raise = await RunAsync(app.Url, "account change ada --debit-limit day=150.00");
-        Assert.Matches("removes the limit of 500.00 EUR a month", raise.Error);
+        Assert.Matches("--set-limit month=none", await RefusalAsync(app.Url, "account change ada --debit-limit day=150.00"));
+        await RunAsync(app.Url, "account change ada --set-limit day=150.00 --set-limit month=none");
         await RunAsync(app.Url, $"{Pay} --id third --amount 120.00");
 
         await RunAsync(app.Url, "transfer --debit shop --credit ada --id sale --amount 10.00");

@@ -37,10 +37,10 @@ public sealed class FreezeTests : IAsyncLifetime, IDisposable
         Assert.Equal("frozen", frozen.Json.GetProperty("status").GetString());
         Assert.Equal(
             """
-            Warning: scheduled payments still post from the frozen account 'seller'. Open: 2, of 307.00 EUR.
+            The scheduled payments of 'seller' wait until its freeze ends. Open: 2, of 307.00 EUR.
               2099-01-01T00:00:00.000000Z  soon  7.00 EUR
               2099-02-01T00:00:00.000000Z  late  300.00 EUR
-            To stop one, run 'synod transaction void ID'.
+            To cancel one, run 'synod transaction void ID'.
 
             """.ReplaceLineEndings("\n"),
             frozen.Error);

@@ -137,18 +137,20 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("y", false, "day 0 of 150")]
-    [InlineData("", false, "day 0 of 100; month 0 of 500")]
-    [InlineData("", true, "day 0 of 150")]
-    public async Task Replacing_all_limits_asks_a_person_before_it_removes_one(string answer, bool isScript, string limits)
+    [InlineData("y", false, "day 0 of 150; month 0 of 500")]
+    [InlineData("", false, "day 0 of 100; month 0 of 500 from 15")]
+    [InlineData("", true, "day 0 of 150; month 0 of 500")]
+    public async Task Replacing_all_limits_asks_a_person_before_it_removes_a_start_day(string answer, bool isScript, string limits)
     {
+        await RunAsync($"{Change} --set-limit month,start=15");
         using var error = new StringWriter();
         using var keys = new StringReader(answer);
         var host = new CliHost { In = keys, Out = TextWriter.Null, Error = error, IsScript = isScript, Environment = _ => null };
 
-        await SynodCli.RunAsync(CliRun.Split($"{Change} --debit-limit day=150.00 --ledger bank --server {_app.Url}"), host);
+        const string Limits = "--debit-limit day=150.00 --debit-limit month=500.00";
+        await SynodCli.RunAsync(CliRun.Split($"{Change} {Limits} --ledger bank --server {_app.Url}"), host);
 
-        Assert.Matches("removes the limit of 500.00 EUR a month.*--set-limit", error.ToString());
+        Assert.Matches("removes start=15 from the limit of 500.00 EUR a month.*--set-limit", error.ToString());
         Assert.Equal(!isScript, error.ToString().Contains("[y/N]", Ordinal));
         Assert.Equal(limits, await LimitsAsync());
     }
@@ -164,12 +166,18 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_limit_on_a_debit_normal_account_is_said_to_cap_what_comes_in()
+    public async Task A_new_limit_on_a_debit_normal_account_must_be_meant_to_cap_what_comes_in()
     {
-        const string Notice = "'cash' has the normal side debit, so a debit limit caps what comes into it";
+        const string Limit = "account change cash --set-limit day=100.00";
+        using var error = new StringWriter();
+        var host = new CliHost { Out = TextWriter.Null, Error = error, IsScript = true, Environment = _ => null };
 
-        Assert.Contains(Notice, (await RunAsync("account change cash --set-limit day=100.00")).Error, Ordinal);
-        Assert.Contains(Notice, (await RunAsync("account change cash --debit-limit day=200.00")).Error, Ordinal);
+        var code = await SynodCli.RunAsync(CliRun.Split($"{Limit} --ledger bank --server {_app.Url}"), host);
+
+        Assert.Equal((int)ExitCode.Refused, (int)code);
+        Assert.Matches("caps what comes into it.*--caps-incoming", error.ToString());
+        await RunAsync($"{Limit} --caps-incoming");
+        await RunAsync("account change cash --debit-limit day=200.00");
         Assert.Equal("", (await RunAsync("account change cash --set-limit day=none")).Error);
     }
 
@@ -230,7 +238,8 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
         await File.WriteAllTextAsync(_scratch["chart.json"], """
             {"rules": [
               {"accounts": "agents:*", "asset": "EUR/2", "debitLimits": [{"per": "week", "amount": "2000", "startDay": 7}]},
-              {"accounts": "costs:*", "asset": "EUR/2", "normalSide": "debit", "debitLimits": [{"per": "day", "amount": "100"}]},
+              {"accounts": "costs:*", "asset": "EUR/2", "normalSide": "debit",
+               "debitLimits": [{"per": "day", "amount": "100", "capsIncoming": true}]},
               {"accounts": "*"}]}
             """);
 
@@ -239,7 +248,6 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
         await RunAsync($"chart set {_scratch["chart.json"]}");
 
         Assert.Contains("week=20.00,start=7", set.Out, Ordinal);
-        Assert.StartsWith("Note: 'costs:*' has the normal side debit", set.Error, Ordinal);
         Assert.Matches("week limit +20.00 EUR.*starts on Sunday", (await RunAsync("account open agents:7 --asset EUR/2")).Out);
     }
 

@@ -140,7 +140,8 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         var present = _model.Read(account);
         DebitLimit[] limits = [.. Periods.Where(_ => _random.Next(5) > 0).Select(NextLimit)];
         _model.SetLimits(account, limits);
-        await Client.ChangeAccountAsync(Bank, new(account, null) { DebitLimits = [.. Enumerable.Reverse(limits)] });
+        LimitPeriod[] removed = [.. Periods.Except(limits.Select(limit => limit.Per))];
+        await Client.ChangeAccountAsync(Bank, new(account, null) { DebitLimits = [.. Enumerable.Reverse(limits)], RemoveLimits = removed });
         Note("change");
 
         DebitLimit NextLimit(LimitPeriod per)
@@ -208,6 +209,13 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     {
         var first = replaced?.Transfers[0].Debit ?? Pick(Payers);
         var payers = _random.Next(3) == 0 ? new[] { first, Another(first) } : [first];
+
+        // Only her own shard can draw from Ada's grants, so her card pays beside Bob.
+        if (payers is [_, var second] && second == Ada && _layout.ShardOf(first) != _layout.ShardOf(Ada))
+        {
+            payers[1] = Payers[1];
+        }
+
         return new(NewId, [.. payers.Select(payer => new Transfer(payer, Another(payer), NextAmount()))])
         {
             Pending = _random.Next(5) < 2 ? null : new PendingTerms((long)(NextExpiry() - _model.Now).TotalSeconds),
@@ -219,6 +227,11 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
 
     private async Task SubmitAsync(string kind, SubmitTransaction transaction)
     {
+        if (transaction.Replaces is { } replaced)
+        {
+            transaction = transaction with { IfRemaining = (await Client.ReadTransactionAsync(Bank, replaced)).Remaining };
+        }
+
         var home = _layout.ShardOf(transaction.Transfers[0].Debit);
         var refusing = _model.Submit(transaction, payer => _layout.ShardOf(payer) != home);
         var isDone = refusing is null;

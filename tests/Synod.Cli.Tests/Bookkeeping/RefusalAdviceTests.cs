@@ -70,7 +70,8 @@ public sealed class RefusalAdviceTests : IAsyncLifetime, IDisposable
         Assert.Contains("void it instead", await RefusalAsync(Refund), Ordinal);
         await DoAsync("transaction post order --id part --amount 5.00");
         Assert.Contains("is not posted itself. Its captures are posted", await RefusalAsync(Refund), Ordinal);
-        await DoAsync($"{Order} --id bill-7 --amount 23.00 --replaces order");
+        Assert.Contains("--if-remaining", await RefusalAsync($"{Order} --id bill-7 --amount 23.00 --replaces order"), Ordinal);
+        await DoAsync($"{Order} --id bill-7 --amount 23.00 --replaces order --if-remaining 15.00");
 
         Assert.Matches("^(?!.*void).*replaced by 'bill-7'.*Its captures", await RefusalAsync(Refund));
 

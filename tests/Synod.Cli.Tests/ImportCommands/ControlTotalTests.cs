@@ -31,7 +31,7 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
     {
         await books.BeginAsync();
         await books.RunAsync("account open expenses --asset EUR/2 --normal-side debit --overdraft unlimited");
-        await books.RunAsync("account change expenses --debit-limit month=100.00");
+        await books.RunAsync("account change expenses --debit-limit month=100.00 --caps-incoming");
         await books.SuggestAsync("bank", file);
         await books.RunAsync($"{command} --dry-run", "bank", file, 0, "checked against");
 

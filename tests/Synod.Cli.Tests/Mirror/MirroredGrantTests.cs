@@ -57,7 +57,9 @@ public sealed class MirroredGrantTests : IDisposable
         await using var server = await StartAsync(File);
         await ReadAsync("alter table transactions drop column replaced_by; drop view entries; create view entries as select 'mine'");
 
-        await RunAsync(server, "transfer --id longer --replaces job --debit ada:credits --credit ada:sales --amount 250 --pending never");
+        await RunAsync(
+            server,
+            "transfer --id longer --replaces job --if-remaining 250 --debit ada:credits --credit ada:sales --amount 250 --pending never");
         await MirrorAsync(server, File);
 
         Assert.Equal(["longer|mine"], await ReadAsync("select replaced_by, entries.* from transactions, entries where id = 'job'"));
@@ -74,7 +76,8 @@ public sealed class MirroredGrantTests : IDisposable
 
         await RunAsync(
             server, "account change ada:credits --status frozen",
-            "transfer --id more --replaces job --debit ada:credits --credit sales --amount 260 --pending never --past-freeze",
+            "transfer --id more --replaces job --if-remaining 250 --debit ada:credits --credit sales --amount 260 --pending never "
+            + "--past-freeze",
             "transfer --id less --replaces more --debit ada:credits --credit sales --amount 250 --pending never");
         await MirrorAsync(server, postgres.Connection);
 

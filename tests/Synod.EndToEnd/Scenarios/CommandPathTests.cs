@@ -38,17 +38,22 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new Amount(8), new Bound[] { new(Ada, new Amount(1), new Amount(9)) }, Chart.Create(3, [new("a:*") { Asset = Yen, With = ["b"] }])!,
         LedgerState.Deleted, new AuthorId(5), TimeSpan.FromDays(2), new ValueList<TransferExpiry>([new(0, new(4_000_000_000_000_000))]),
         new ValueList<ShardEnd>([new("p/other/0", new(new(LedgerName.Parse("other"), 0), 1, default, 5, default, default, default, 7))]),
-        new DebitLimit[] { new(LimitPeriod.Day, new Amount(4)), new(LimitPeriod.Week, new Amount(6)) { StartDay = 2, WarnAtPercent = 3 } },
+        new DebitLimit[]
+        {
+            new(LimitPeriod.Day, new Amount(4)) { CapsIncoming = true },
+            new(LimitPeriod.Week, new Amount(6)) { StartDay = 2, WarnAtPercent = 3 },
+        },
+        new[] { LimitPeriod.Month },
         new PeriodChange(LimitPeriod.Week, new Timestamp(1_769_860_800_000_000)) { Extra = new Amount(5), Reset = true },
     ];
 
-    // Each command with only its required properties.
+    // Each command with only its required properties. A change has a revision, or the client would read one.
     private static readonly Command[] Least =
     [
         new CreateLedger(Ledger, 2), new OpenAccount(Ada, Asset.Parse("USD/2")), new SubmitTransaction(Id, Transfer),
-        new ChangeAccount(Ada, null) { Status = AccountStatus.Open }, new PostPending(Id, null), new VoidPending(Id),
+        new ChangeAccount(Ada, 0) { Status = AccountStatus.Open }, new PostPending(Id, null), new VoidPending(Id),
         new CapturePending(Id, TransactionId.Parse("r"), null), new ReverseTransaction(Id, TransactionId.Parse("r")),
-        new ChangeMetadata(Id, Metadata.None) { Remove = new(["a"]) }, new ChangeGrant(Id, default),
+        new ChangeMetadata(Id, Metadata.None) { Remove = new(["a"]), Revision = 0 }, new ChangeGrant(Id, default),
     ];
 
     /// <summary>The properties that clients set.</summary>

@@ -121,7 +121,9 @@ public partial class Scenario
     {
         await AuthorizeAsync(bank);
         await bank.PostAsync(Order + "/post", """{"id": "my:part", "amounts": ["50"]}""").Is(201);
-        var bill = await bank.SubmitAsync(Bill("my:bill", 170, more: """ "metadata": {"tip": "20"}""")).Is(201, "metadata.tip=20");
+        await bank.SubmitAsync(Bill("my:bill", 170)).Refuses("422 remaining-changed");
+        var bill = await bank.SubmitAsync(Bill("my:bill", 170, more: """ "ifRemaining": ["150"], "metadata": {"tip": "20"}"""))
+            .Is(201, "metadata.tip=20");
 
         await bank.GetAsync("events?prefix=my:ada&kind=pending-voided")
             .Is(200, "events.*.data.transaction.replacedBy=my:bill", "events.*.data.transaction.transfers.*.amount=150");

@@ -34,6 +34,26 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_limit_goes_only_by_name_and_caps_income_only_if_it_says_so() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Daily = """{"debitLimits": [{"per": "day", "amount": "9"}]}""";
+        await bank.PatchAsync(Ada, BothLimits).Is(200);
+        await bank.PatchAsync(Ada, Daily).Refuses("422 ambiguous-request");
+        await bank.PatchAsync(Ada, """{"removeLimits": ["year"]}""").Is(400);
+        await bank.PatchAsync(Ada, """{"removeLimits": []}""").Is(400);
+        await bank.PatchAsync(Ada, """{"removeLimits": ["month"]}""").Is(200, "debitLimits.*.per=day");
+
+        await bank.PostAsync("accounts", """{"id": "my:food", "asset": "USD/2", "normalSide": "debit"}""").Is(201);
+        await bank.PatchAsync("accounts/my:food", Daily).Refuses("422 ambiguous-request");
+        const string Confirmed = """ "debitLimits": [{"per": "day", "amount": "9", "capsIncoming": true}] """;
+        await bank.PatchAsync("accounts/my:food", $"{{{Confirmed}}}").Is(200, "debitLimits.0.amount=9");
+
+        const string Rule = """ "accounts": "costs:*", "asset": "USD/2", "normalSide": "debit" """;
+        await bank.PutAsync("chart", $$"""{"rules": [{ {{Rule}}, {{Daily[1..]}}]}""").Refuses("422 ambiguous-request");
+        await bank.PutAsync("chart", $$"""{"rules": [{ {{Rule}}, {{Confirmed}} }]}""").Is(200, "rules.0.debitLimits.0.amount=9");
+    });
+
+    [ContractFact]
     public Task Blocks_show_debit_limits_and_the_day_before_its_first_debit() => RunAsync(Feature.Rules, async bank =>
     {
         await bank.PayAsync("my:in", 1000).Is(201);

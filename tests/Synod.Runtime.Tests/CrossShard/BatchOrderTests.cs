@@ -23,18 +23,18 @@ public class BatchOrderTests
             await bank.BalancesAsync(path));
     }
 
-    [Fact]
-    public async Task Of_two_lines_with_one_id_the_one_without_an_outcome_gets_it_when_sent_alone()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Lines_with_one_id_run_in_order_as_on_one_shard(bool inColumns)
     {
         await using var bank = await StartAsync(Simulated.Time);
-        var unfunded = Pay("t", null, (On(0, 1), On(1, 1), 2));
         var funded = Pay("t", null, (On(0, 0), On(1, 1), 3));
+        SubmitTransaction[] lines = [Pay("t", null, (On(0, 1), On(1, 1), 2)), funded, Pay("t", null, (On(2, 0), On(1, 1), 4)), funded];
 
-        var results = await bank.Ledger.SubmitAsync([unfunded, funded], default);
+        var results = await bank.Ledger.SubmitAsync(inColumns ? BulkTransactions.ToBatch(lines) : lines, default);
 
-        Assert.IsType<CommandResult.Refused>(results[0]);
-        Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(results[1]).Why);
-        Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(funded));
+        Assert.Equal(["InsufficientFunds", "new", "TransactionConflict", "repeat"], results.Select(Say));
         Assert.Equal("3", await bank.BalanceAsync(On(1, 1)));
     }
 

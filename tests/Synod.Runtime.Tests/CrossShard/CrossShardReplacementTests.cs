@@ -87,8 +87,9 @@ public class CrossShardReplacementTests
     public async Task A_replacement_keeps_its_place_among_the_actions_of_a_batch()
     {
         await using var bank = await StartAsync();
+        var raise = Raise("next", 30) with { IfRemaining = [new Amount(15), new Amount(2)] };
 
-        var results = await bank.Ledger.SubmitAsync([Stay, Part, Raise("next", 30), new VoidPending(Stay.Id)], default);
+        var results = await bank.Ledger.SubmitAsync([Stay, Part, raise, new VoidPending(Stay.Id)], default);
 
         Assert.Equal(RefusalCode.AlreadyReplaced, Assert.IsType<CommandResult.Refused>(results[3]).Why.Code);
         Assert.Equal("38 35 3", await AmountsAsync(bank));

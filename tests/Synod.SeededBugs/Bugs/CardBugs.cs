@@ -16,6 +16,12 @@ internal static class CardBugs
         Of(
             "captured-amount-reserved-again", "A raise overlooks a capture, and the order costs that amount twice.",
             new(Decider, "submit.IfRemaining is { } read &&", "submit.IfRemaining is { Count: 0 } read &&")),
+        Of(
+            "final-bill-overlooks-a-capture", "A bill without ifRemaining charges a capture a second time.",
+            new(Decider, "submit.IfRemaining is null && reservation.LastCapture is not null", "reservation.LastCapture == 0")),
+        Of(
+            "repeated-void-lets-a-second-bill-pass", "Two workers void one reservation, and each bills it in its atomic batch.",
+            new("Synod.Runtime.AtomicBatchRule", "repeated.Index < firstIndex", "repeated.Index > firstIndex")),
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) => new()

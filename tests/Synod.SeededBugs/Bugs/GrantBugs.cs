@@ -18,6 +18,9 @@ internal static class GrantBugs
             new(Draft, "&& TryLapseFor(command, history)", ""),
             new(Overlay, "Grants.FirstDueOf(transfer.Debit, time)", "Grants.FirstDueOf(transfer.Debit, default)")),
         Of(
+            "leg-passes-over-grants", "A payer on another shard pays with permanent money, while its allowance lapses.",
+            new SourceEdit("Synod.Ledger.CommandDecider", "!prepare.IsReversal &&", "prepare.Attempt < 0 &&")),
+        Of(
             "lapse-stops-at-the-balance", "A grant pays off its holder's debt, because only the balance lapses.",
             LapseMovesItsTransfer,
             new(

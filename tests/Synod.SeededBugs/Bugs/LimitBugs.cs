@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Ledger: debit limits.</summary>
+/// <summary>Debit limits and freezes.</summary>
 internal static class LimitBugs
 {
     public static IReadOnlyList<SeededBug> All { get; } =
@@ -11,6 +11,12 @@ internal static class LimitBugs
         Of(
             "leg-passes-the-limit", "A spender passes a limit by letting another shard decide the payment.",
             new("Synod.Ledger.BlockOverlay", "entry.Id, IsPastOverdraft(entry))", "entry.Id, true)")),
+        Of(
+            "freeze-stays-on-its-shard", "A frozen account's scheduled payment leaves, because another shard decides it.",
+            new("Synod.Runtime.LedgerShards", "change.Status is null ||", "change.Revision is not null ||")) with
+        {
+            Checker = Checkers.RulesHold,
+        },
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) => new()

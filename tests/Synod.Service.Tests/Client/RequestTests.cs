@@ -74,7 +74,7 @@ public class RequestTests
     [Fact]
     public async Task A_change_says_what_changes_and_nothing_else()
     {
-        using var service = new ScriptedService().Answers(200, AccountJson()).Answers(200, AccountJson());
+        using var service = new ScriptedService().Answers(200, AccountJson()).Answers(200, AccountJson()).Answers(200, AccountJson());
         await service.RunAsync(service.Client().ChangeAccountAsync(Samples.Bank, new ChangeAccount(Customer, 3)
         {
             Overdraft = Overdraft.Unlimited,
@@ -89,7 +89,7 @@ public class RequestTests
                 "PATCH", "/v1/ledgers/bank/accounts/customers%3A42",
                 """{"overdraft":"unlimited","status":"frozen","metadata":{},"revision":3}""", "application/json"),
             service.Requests[0]);
-        Assert.Equal("""{"status":"open"}""", service.Requests[1].Body);
+        Assert.Equal(("GET", """{"status":"open","revision":0}"""), (service.Requests[1].Method, service.Requests[2].Body));
     }
 
     [Fact]

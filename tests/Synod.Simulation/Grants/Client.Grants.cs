@@ -242,6 +242,11 @@ internal sealed partial class Client
                 {
                     _deployment.ChainOf(new ShardKey(Topology.Ledger, place.Shard)).Acknowledged(command, place);
                 }
+
+                if (command is SubmitTransaction payment && _deployment.Chains.Any(chain => chain.Grants.PassedOver.Contains(payment.Id)))
+                {
+                    throw new SimulationFailedException(Checkers.GrantsAddUp, $"A leg of {payment.Id} passes over its payer's grants.");
+                }
             }
         }
         while (_random.Chance(0.1));

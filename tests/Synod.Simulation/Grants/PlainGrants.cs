@@ -23,6 +23,9 @@ public sealed class PlainGrants(PlainBooks books)
     // Each account's permanent money after the previous entry.
     private readonly Dictionary<AccountId, BigInteger> _permanent = [];
 
+    /// <summary>The transactions whose legs took permanent money from an account with grants left. Only a reversal may.</summary>
+    public HashSet<TransactionId> PassedOver { get; } = [];
+
     /// <summary>The grants that are not empty, in the order of drawing.</summary>
     public IEnumerable<PlainGrant> Open => _grants.Where(grant => grant.Left + grant.Reserved > 0).OrderBy(grant => grant.Expiry)
         .ThenBy(grant => grant.Transaction.Value, StringComparer.Ordinal).ThenBy(grant => grant.Giver.Value, StringComparer.Ordinal)
@@ -35,6 +38,12 @@ public sealed class PlainGrants(PlainBooks books)
         if (_grants.Count == 0 && recorded.Count == 0)
         {
             return;
+        }
+
+        if (entry is TransactionPrepared leg
+            && leg.Transfers.Any(one => !one.Amount.IsZero && Open.Any(grant => grant.Holder == one.Debit && grant.Left > 0)))
+        {
+            PassedOver.Add(leg.Id);
         }
 
         var changes = entry switch

@@ -34,7 +34,10 @@ internal sealed partial class Client
             await RaceCapturesAsync(NewReservation());
         }
 
+        await RaceFinalBillAsync(NewReservation());
+        await RaceSwapsAsync(_random.Pick(accounts));
         await RaceForLimitAsync(accounts);
+        await FreezeScheduledAsync(accounts);
         IsDone = true;
 
         SubmitTransaction NewReservation() =>
@@ -65,6 +68,34 @@ internal sealed partial class Client
         if (successor is not null)
         {
             await WinnerOfAsync(new PostPending(successor.Id, null));
+        }
+    }
+
+    /// <summary>A capture races with a bill of the whole order that names no remaining amounts. Exactly one of them is charged.</summary>
+    private async Task RaceFinalBillAsync(SubmitTransaction order)
+    {
+        await WinnerOfAsync(order);
+        var capture = DecideAsync(new CapturePending(NewId(), order.Id, [new Amount(1), Amount.Zero]));
+        var bill = await DecideAsync(order with { Id = NewId(), Replaces = order.Id, Pending = null });
+        if (new[] { await capture, bill }.Count(result => result is CommandResult.Done) != 1)
+        {
+            throw new SimulationFailedException(Checkers.BooksBalance, $"The bill of {order.Id} gets {bill}, its capture {await capture}.");
+        }
+
+        await DecideAsync(new VoidPending(order.Id));
+    }
+
+    /// <summary>Two workers each void one reservation and bill it, in an atomic batch. Exactly one of them is charged.</summary>
+    /// <param name="pair">An account that may owe, and one to pay, on one shard.</param>
+    private async Task RaceSwapsAsync(AccountId[] pair)
+    {
+        var order = new SubmitTransaction(NewId(), NewTransfer(pair[0], pair[1])) { Pending = new PendingTerms(null) };
+        await WinnerOfAsync(order);
+        var swaps = await Task.WhenAll(Enumerable.Range(0, 2).Select(
+            _ => ResultsOfAsync([new VoidPending(order.Id), order with { Id = NewId(), Pending = null }], atomic: true)));
+        if (swaps.Count(results => results[1] is CommandResult.Done) is not 1 and var bills)
+        {
+            throw new SimulationFailedException(Checkers.BooksBalance, $"The order {order.Id} is billed {bills} times.");
         }
     }
 

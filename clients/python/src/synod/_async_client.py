@@ -14,6 +14,7 @@ from ._released import unless_released
 from ._retry import RetryPolicy
 from ._wire import decode
 from .errors import ProtocolError, SecretLost
+from .refusals import AccountChanged, MetadataChanged
 
 
 class AsyncSynod:
@@ -153,9 +154,13 @@ class AsyncAccounts:
     async def change(self, id: str, **changes: Unpack[api.AccountChangeOptions]) -> api.Account:
         """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits.
 
-        `this_period` gives a limit an extra amount, or resets its use.
+        `this_period` gives a limit an extra amount, or resets its use. Without a `revision`, the client reads and sends the newest one, so
+        that its retries undo no later change.
         """
-        return await self._route.at(id).change("PATCH", api.Account, api.AccountChangeRequest(**changes))
+        route, change = self._route.at(id), api.AccountChangeRequest(**changes)
+        if change.revision is None and change.this_period is None:
+            return await route.change_newest(api.Account, lambda revision: replace(change, revision=revision), AccountChanged)
+        return await route.change("PATCH", api.Account, change)
 
     def entries(self, id: str, **query: Unpack[api.EntryFilter]) -> AsyncIterator[api.StatementLine]:
         """All lines of the account's statement, newest first by default."""
@@ -201,8 +206,14 @@ class AsyncGrants:
         return self._route.items(api.GrantPage, query, lambda page: page.grants)
 
     async def change(self, transaction: str, *, expires_at: api.When, **options: Unpack[api.GrantExpiryOptions]) -> api.GrantExpiry:
-        """Moves the expiry of the unexpired grants that a transaction gave. `"now"` ends them permanently. A repeat is harmless."""
-        return await self._route.at(transaction).change("PATCH", api.GrantExpiry, api.GrantExpiryRequest(expires_at=expires_at, **options))
+        """Moves the expiry of the unexpired grants that a transaction gave. `"now"` ends them permanently, and is safe to repeat.
+
+        Of other changes the last one wins, so read the expiry after an `OutcomeUnknown`.
+        """
+        route, change = self._route.at(transaction), api.GrantExpiryRequest(expires_at=expires_at, **options)
+        if expires_at == "now":
+            return await route.change("PATCH", api.GrantExpiry, change)
+        return await route.change_at_most_once(api.GrantExpiry, change)
 
 
 class AsyncTransactions:
@@ -258,8 +269,11 @@ class AsyncTransactions:
         return self._route.items(api.TransactionPage, query, lambda page: page.transactions)
 
     async def mark(self, id: str, metadata: Mapping[str, str | None], **options: Unpack[api.MetadataChangeOptions]) -> api.Transaction:
-        """Sets pairs of the metadata, and removes those that are None."""
-        return await self._route.at(id).change("PATCH", api.Transaction, api.MetadataChangeRequest(metadata=metadata, **options))
+        """Sets pairs of the metadata, and removes those that are None. Without a `revision`, the client sends the newest one."""
+        route, change = self._route.at(id), api.MetadataChangeRequest(metadata=metadata, **options)
+        if change.revision is None:
+            return await route.change_newest(api.Transaction, lambda revision: replace(change, revision=revision), MetadataChanged)
+        return await route.change("PATCH", api.Transaction, change)
 
     async def metadata_versions(self, id: str) -> builtins.list[api.MetadataVersion]:
         """All versions of the metadata, oldest first."""

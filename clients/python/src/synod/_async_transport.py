@@ -15,8 +15,8 @@ from ._leaders import Leaders, ledger_of
 from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
 from ._servers import Servers
 from ._wire import decode, encode, query_of, segment_of
-from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, RequestError
-from .models import BatchRequest, BatchResults, ItemResult
+from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, Refused, RequestError
+from .models import Account, BatchRequest, BatchResults, ItemResult, Transaction
 
 MAX_PAGE = 1_000
 IDENTIFY_SECONDS = 4
@@ -33,6 +33,7 @@ class _Written(Protocol):
 T = TypeVar("T")
 P = TypeVar("P", bound=_Page)
 W = TypeVar("W", bound=_Written)
+R = TypeVar("R", Account, Transaction)
 
 
 class AsyncTransport:
@@ -53,7 +54,7 @@ class AsyncTransport:
         await self._background.stop()
         await self._pool.aclose()
 
-    async def send(self, method: str, path: str, body: bytes | None, is_write: bool) -> Attempt:
+    async def send(self, method: str, path: str, body: bytes | None, is_write: bool, is_at_most_once: bool = False) -> Attempt:
         schedule = Schedule(self.policy)
         is_unknown = False
         ledger = ledger_of(path) if len(self._servers.all) > 1 else ""
@@ -65,10 +66,11 @@ class AsyncTransport:
                 attempt.follows_unknown = is_unknown
                 return attempt
             is_unknown |= is_write and attempt.may_have_happened
+            may_repeat = attempt.is_worth_repeating and not (is_unknown and is_at_most_once)
 
             # Retry-After is about the machine that answered.
             retry_after = attempt.retry_after if self._server_for(ledger) == server else None
-            if not attempt.is_worth_repeating or (delay := schedule.next_delay(retry_after)) is None:
+            if not may_repeat or (delay := schedule.next_delay(retry_after)) is None:
                 raise attempt.error(is_unknown, f"attempt {schedule.attempts} at {server}") from attempt.failure
             await sleep(delay)
 
@@ -147,6 +149,24 @@ class AsyncRoute:
     async def change(self, method: str, model: type[T], body: object = None) -> T:
         attempt = await self.send(method, body)
         return decode(model, attempt.body)
+
+    async def change_at_most_once(self, model: type[T], body: object) -> T:
+        """Sends a change that could undo a later one, and so is not sent again after an attempt that may have happened."""
+        attempt = await self.transport.send("PATCH", self.path, encode(body), is_write=True, is_at_most_once=True)
+        return decode(model, attempt.body)
+
+    async def change_newest(self, model: type[R], body_of: Callable[[int], object], stale: type[Refused]) -> R:
+        """Reads the revision, and sends a change with it.
+
+        If another change comes first, it begins again, unless one of its own attempts may have been applied: it would then undo the other.
+        """
+        while True:
+            read = await self.get(model)
+            try:
+                return await self.change("PATCH", model, body_of(read.revision))
+            except stale as refusal:
+                if refusal.follows_unknown:
+                    raise
 
     async def create(self, method: str, model: type[W], body: object = None) -> W:
         attempt = await self.send(method, body)

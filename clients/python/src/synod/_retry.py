@@ -104,7 +104,9 @@ class Attempt:
         if is_unknown and (not is_refusal or self.is_foreign or self.status in (401, 403)):
             return OutcomeUnknown(f"The outcome is unknown after {where}: {why}", self.status, problem)
         if is_refusal:
-            return BY_CODE.get(code_of(problem), Refused)(why, self.status, problem)
+            refusal = BY_CODE.get(code_of(problem), Refused)(why, self.status, problem)
+            refusal.follows_unknown = is_unknown
+            return refusal
         return Unavailable(f"Gave up after {where}: {why}", self.status, problem)
 
 

@@ -16,6 +16,7 @@ from ._released import unless_released
 from ._retry import RetryPolicy
 from ._wire import decode
 from .errors import ProtocolError, SecretLost
+from .refusals import AccountChanged, MetadataChanged
 
 
 class Synod:
@@ -155,9 +156,13 @@ class Accounts:
     def change(self, id: str, **changes: Unpack[api.AccountChangeOptions]) -> api.Account:
         """Replaces the overdraft, the status, the metadata or the debit limits. `debit_limits=[]` removes the limits.
 
-        `this_period` gives a limit an extra amount, or resets its use.
+        `this_period` gives a limit an extra amount, or resets its use. Without a `revision`, the client reads and sends the newest one, so
+        that its retries undo no later change.
         """
-        return self._route.at(id).change("PATCH", api.Account, api.AccountChangeRequest(**changes))
+        route, change = self._route.at(id), api.AccountChangeRequest(**changes)
+        if change.revision is None and change.this_period is None:
+            return route.change_newest(api.Account, lambda revision: replace(change, revision=revision), AccountChanged)
+        return route.change("PATCH", api.Account, change)
 
     def entries(self, id: str, **query: Unpack[api.EntryFilter]) -> Iterator[api.StatementLine]:
         """All lines of the account's statement, newest first by default."""
@@ -203,8 +208,14 @@ class Grants:
         return self._route.items(api.GrantPage, query, lambda page: page.grants)
 
     def change(self, transaction: str, *, expires_at: api.When, **options: Unpack[api.GrantExpiryOptions]) -> api.GrantExpiry:
-        """Moves the expiry of the unexpired grants that a transaction gave. `"now"` ends them permanently. A repeat is harmless."""
-        return self._route.at(transaction).change("PATCH", api.GrantExpiry, api.GrantExpiryRequest(expires_at=expires_at, **options))
+        """Moves the expiry of the unexpired grants that a transaction gave. `"now"` ends them permanently, and is safe to repeat.
+
+        Of other changes the last one wins, so read the expiry after an `OutcomeUnknown`.
+        """
+        route, change = self._route.at(transaction), api.GrantExpiryRequest(expires_at=expires_at, **options)
+        if expires_at == "now":
+            return route.change("PATCH", api.GrantExpiry, change)
+        return route.change_at_most_once(api.GrantExpiry, change)
 
 
 class Transactions:
@@ -260,8 +271,11 @@ class Transactions:
         return self._route.items(api.TransactionPage, query, lambda page: page.transactions)
 
     def mark(self, id: str, metadata: Mapping[str, str | None], **options: Unpack[api.MetadataChangeOptions]) -> api.Transaction:
-        """Sets pairs of the metadata, and removes those that are None."""
-        return self._route.at(id).change("PATCH", api.Transaction, api.MetadataChangeRequest(metadata=metadata, **options))
+        """Sets pairs of the metadata, and removes those that are None. Without a `revision`, the client sends the newest one."""
+        route, change = self._route.at(id), api.MetadataChangeRequest(metadata=metadata, **options)
+        if change.revision is None:
+            return route.change_newest(api.Transaction, lambda revision: replace(change, revision=revision), MetadataChanged)
+        return route.change("PATCH", api.Transaction, change)
 
     def metadata_versions(self, id: str) -> builtins.list[api.MetadataVersion]:
         """All versions of the metadata, oldest first."""

@@ -45,6 +45,9 @@ class RequestError(SynodError):
 class Refused(RequestError):
     """The service has refused the request. Nothing happened. Each known problem has a subclass."""
 
+    follows_unknown = False
+    """True if an earlier attempt got no answer. A change that is refused for its revision may then have been applied."""
+
 
 class Unavailable(RequestError):
     """The service cannot answer now. Nothing happened: ask again later."""

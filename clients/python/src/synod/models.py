@@ -482,6 +482,9 @@ class DebitLimit:
     last day."""
     warn_at_percent: int | None = None
     """The used share, 1 to 100, at which the ledger warns; omitted for no warning."""
+    caps_incoming: bool | None = None
+    """Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
+    omitted in responses."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1192,6 +1195,8 @@ class AccountChangeRequest:
     debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None = None
     """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
     extra, left and resetsAt are ignored, so that limits can be sent back as read."""
+    remove_limits: Sequence[Literal["day", "week", "month"]] | None = None
+    """The periods whose limits to remove. It must name each present limit that a non-empty debitLimits omits."""
     this_period: PeriodChange | None = None
     """An extra amount or a reset for one limit's present period. It needs revision."""
 
@@ -1210,6 +1215,8 @@ class AccountChangeOptions(TypedDict, total=False):
     debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None
     """The most that may be debited per day, week and month; [] for no limits. A changed limit keeps what is used. The fields used,
     extra, left and resetsAt are ignored, so that limits can be sent back as read."""
+    remove_limits: Sequence[Literal["day", "week", "month"]] | None
+    """The periods whose limits to remove. It must name each present limit that a non-empty debitLimits omits."""
     this_period: PeriodChange | None
     """An extra amount or a reset for one limit's present period. It needs revision."""
 
@@ -1461,7 +1468,7 @@ class TransactionRequest:
     past_freeze: bool | None = None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
     if_remaining: Sequence[Amount] | None = None
-    """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
+    """With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses."""
     past_limits: bool | None = None
     """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 
@@ -1488,7 +1495,7 @@ class TransactionOptions(TypedDict, total=False):
     past_freeze: bool | None
     """True if frozen accounts count as open for this transaction. They stay frozen."""
     if_remaining: Sequence[Amount] | None
-    """With replaces: that transaction's remaining, as you have read it. If a capture has changed it, nothing happens."""
+    """With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses."""
     past_limits: bool | None
     """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
 

@@ -3,6 +3,27 @@ namespace Synod.Ledger;
 /// <content>How debit limits count an entry's debits (docs/internals/debit-limits.md).</content>
 internal sealed partial class BlockOverlay
 {
+    /// <summary>
+    /// True for a posted reversal, or its leg, that leaves the balance of each limited account that it debits unchanged. It passes limits,
+    /// as a correction does. A pending one does not, since it may be posted in part.
+    /// </summary>
+    public bool OnlyPassesThroughLimits(Command command, Entry entry)
+    {
+        var reversal = entry switch
+        {
+            TransactionPosted { Reverses: not null } posted => posted.Transfers,
+            TransactionPrepared { IsPending: false } leg when command is PrepareTransaction { IsReversal: true } => leg.Transfers,
+            _ => null,
+        };
+        if (reversal is null)
+        {
+            return false;
+        }
+
+        var limited = reversal.Select(transfer => transfer.Debit).Distinct().Where(id => CountersOf(id) is not []).ToArray();
+        return limited is not [] && Array.TrueForAll(limited, id => reversal.NetDebitOf(id).IsZero);
+    }
+
     /// <summary>Counts new debits, after their accounts are staged. A successor counts only the difference to its reservation.</summary>
     /// <param name="transfers">The transfers that the entry posts, reserves or holds.</param>
     /// <param name="opened">The id under which they stay open; null if they are posted.</param>

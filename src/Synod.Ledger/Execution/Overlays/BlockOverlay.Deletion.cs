@@ -22,7 +22,8 @@ internal sealed partial class BlockOverlay
     {
         AuthorsNamed => true,
         _ when ShardStage.HasEnded => false,
-        ResolutionEntry end => Pendings.TryGetOpen(end.Id, out var reservation) && reservation.IsDue(time),
+        ResolutionEntry end => Pendings.TryGetOpen(end.Id, out var reservation) && reservation.IsDue(time)
+            && (MustEnd(reservation) || end == EndOfDue(reservation)),
         ChartSet => Key.Number > 0,
         _ => entry is HoldEnded or TransactionAborted or BooksClosed or TimePassed or BalanceStated or ClosedBalanceStated
             or SettingChanged or SignerChanged or AcceptorsChanged or ShardStateChanged,

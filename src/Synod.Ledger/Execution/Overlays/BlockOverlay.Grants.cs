@@ -30,6 +30,25 @@ internal sealed partial class BlockOverlay
         };
     }
 
+    /// <summary>The first account from whose grants one of these transfers would have to draw; null for none.</summary>
+    public AccountId? FindDebitedHolder(TransferList transfers)
+    {
+        if (Grants.AreNone)
+        {
+            return null;
+        }
+
+        foreach (var (debit, _, amount) in transfers)
+        {
+            if (!amount.IsZero && Grants.Of(debit).Next?.ExpiresAt > time)
+            {
+                return debit;
+            }
+        }
+
+        return null;
+    }
+
     private Refusal? StageLapse(TransactionPosted lapse)
     {
         var holder = lapse.Transfers[0].Debit;

@@ -221,9 +221,9 @@ internal sealed partial class BlockOverlay
             return Refusals.NotPending(capture.Reservation);
         }
 
-        if (reservation.IsDue(time))
+        if (reservation.IsDue(time) && RefusalOfOverdue(reservation, Refusals.AlreadyExpired(capture.Reservation)) is { } overdue)
         {
-            return Refusals.AlreadyExpired(capture.Reservation);
+            return overdue;
         }
 
         var left = reservation.Transfers;
@@ -301,17 +301,9 @@ internal sealed partial class BlockOverlay
             return Refusals.NotPending(entry.Id);
         }
 
-        if (reservation.IsDue(time))
+        if (reservation.IsDue(time) && RefusalOfDueEnd(reservation, entry) is { } late)
         {
-            if (reservation.PostsWhenDue && entry != EndOfDue(reservation))
-            {
-                return Refusals.AlreadyPosted(entry.Id);
-            }
-
-            if (!reservation.PostsWhenDue && entry is not PendingExpired)
-            {
-                return Refusals.AlreadyExpired(entry.Id);
-            }
+            return late;
         }
 
         var reserved = reservation.Transfers;
@@ -338,6 +330,22 @@ internal sealed partial class BlockOverlay
 
         _ending = StageDraws(reservation, posted, entry.EffectiveAt);
         return null;
+    }
+
+    private Refusal? RefusalOfDueEnd(Reservation due, ResolutionEntry entry)
+    {
+        if (!due.PostsWhenDue)
+        {
+            return entry is PendingExpired ? null : Refusals.AlreadyExpired(entry.Id);
+        }
+
+        if (entry == EndOfDue(due))
+        {
+            return null;
+        }
+
+        var posted = Refusals.AlreadyPosted(entry.Id);
+        return entry is PendingExpired ? posted : RefusalOfOverdue(due, posted);
     }
 
     /// <summary>Releases the pending amount and posts the given one. Accounts of other shards are skipped.</summary>

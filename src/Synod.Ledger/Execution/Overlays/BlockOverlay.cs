@@ -224,7 +224,7 @@ internal sealed partial class BlockOverlay(
                 Set(new Setting(Setting.OfChart, Chart.Text, index));
                 break;
             case SettingChanged changed:
-                Set(new Setting(changed.Name, changed.Value, index));
+                CommitSetting(new Setting(changed.Name, changed.Value, index));
                 break;
             case OrderTaken taken:
                 Set(Members!.Begin(taken, index));
@@ -333,6 +333,7 @@ internal sealed partial class BlockOverlay(
         MergeLimitsInto(target.LimitBook);
         target.Closing = Closing;
         target.Settings = Settings;
+        MergeFreezesInto(target);
         target.Chart = Chart;
         target.Stage = ShardStage;
         foreach (var (entry, index) in _ledgers.Values)
@@ -405,6 +406,10 @@ internal sealed partial class BlockOverlay(
             HasDebitLimits = entry.DebitLimits is not null,
         };
         Accounts.Change(entry.Id, new ChangedAccount(terms, new AccountChange(entry.Revision, index, metadataIndex)));
+        if (entry.Status != account.Status && (entry.Status == AccountStatus.Frozen || account.Status == AccountStatus.Frozen))
+        {
+            ToggleFreeze(entry.Id);
+        }
     }
 
     private void Set(Setting setting)

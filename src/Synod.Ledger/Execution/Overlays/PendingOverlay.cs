@@ -35,9 +35,9 @@ internal sealed class PendingOverlay(PendingBook pendings)
     /// pass.
     /// </summary>
     /// <param name="side">The side of the account.</param>
-    /// <param name="time">The block's time.</param>
+    /// <param name="isDue">Whether a reservation is due. Call <see cref="RestartSearches"/> if its result changes.</param>
     /// <param name="onlyScheduled">True to skip the reservations that are released when they are due.</param>
-    public Reservation? FirstDueOf(AccountSide side, Timestamp time, bool onlyScheduled = false)
+    public Reservation? FirstDueOf(AccountSide side, Func<Reservation, bool> isDue, bool onlyScheduled = false)
     {
         if (!_searches.TryGetValue((side, onlyScheduled), out var search))
         {
@@ -45,7 +45,7 @@ internal sealed class PendingOverlay(PendingBook pendings)
             _searches.Add((side, onlyScheduled), search);
         }
 
-        while (search.Current is not { } reservation || !reservation.IsDue(time) || FindEnded(reservation.Id) is not null)
+        while (search.Current is not { } reservation || !isDue(reservation) || FindEnded(reservation.Id) is not null)
         {
             if (!search.MoveNext())
             {
@@ -55,6 +55,8 @@ internal sealed class PendingOverlay(PendingBook pendings)
 
         return search.Current;
     }
+
+    public void RestartSearches() => _searches.Clear();
 
     public void Make(Reservation reservation)
     {

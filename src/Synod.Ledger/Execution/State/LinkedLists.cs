@@ -123,15 +123,6 @@ internal sealed class ListsByAccount
     }
 }
 
-/// <summary>The debits, or the credits, of an account.</summary>
-/// <param name="IsDebit">True for its debits.</param>
-internal readonly record struct AccountSide(AccountId Account, bool IsDebit)
-{
-    public static AccountSide OfDebit(in Transfer transfer) => new(transfer.Debit, IsDebit: true);
-
-    public static AccountSide OfCredit(in Transfer transfer) => new(transfer.Credit, IsDebit: false);
-}
-
 /// <summary>Rows by number, from 0, without objects of their own. The number of a row that was removed is given to another one.</summary>
 internal sealed class ReusedRows<T>
     where T : struct

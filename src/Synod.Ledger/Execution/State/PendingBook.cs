@@ -40,7 +40,7 @@ internal sealed class PendingBook
         return null;
     }
 
-    /// <summary>The reservations that have an expiry, in its order.</summary>
+    /// <summary>The reservations that have an expiry and are not held back, in its order.</summary>
     public IEnumerable<Reservation> ByExpiry => _expiries.Keys.SelectMany(_byExpiry.Of).Select(At);
 
     /// <summary>All reservations, unordered, each with its number in the order of reservation.</summary>
@@ -55,6 +55,29 @@ internal sealed class PendingBook
         var found = _byId.TryGetValue(id, out var row);
         reservation = found ? At(row) : null;
         return found;
+    }
+
+    /// <summary>Takes a scheduled reservation out of the order of expiries, so that no timer fires for it, or puts it back.</summary>
+    public void HoldBack(TransactionId id, bool isHeldBack)
+    {
+        var number = _byId[id];
+        ref var row = ref _rows[number];
+        if (row.IsHeldBack == isHeldBack)
+        {
+            return;
+        }
+
+        row.IsHeldBack = isHeldBack;
+        var expiry = row.Reservation.Expiry!.Value;
+        if (isHeldBack)
+        {
+            _byExpiry.Remove(row.InExpiry);
+            _byExpiry.Trim(expiry);
+        }
+        else
+        {
+            row.InExpiry = _byExpiry.Add(expiry, number);
+        }
     }
 
     public void Add(Reservation reservation)
@@ -88,7 +111,7 @@ internal sealed class PendingBook
         _rows.Remove(row);
         Bytes -= StateSize.BytesOf(removed.Reservation);
         _byAccount.Remove(removed.InAccounts, removed.Reservation.Transfers);
-        if (removed.Reservation.Expiry is { } expiry)
+        if (removed is { IsHeldBack: false, Reservation.Expiry: { } expiry })
         {
             _byExpiry.Remove(removed.InExpiry);
             _byExpiry.Trim(expiry);
@@ -103,16 +126,17 @@ internal sealed class PendingBook
             return;
         }
 
-        var open = Numbered.OrderBy(one => one.Number).ToArray();
+        var open = _byId.Values.Select(row => _rows[row]).OrderBy(row => row.Number).ToArray();
         _rows = new ReusedRows<Row>();
         _byId = new Dictionary<TransactionId, int>(open.Length);
         _byAccount = new ListsByAccount();
         _expiries.Clear();
         _byExpiry = new LinkedLists<Timestamp>(_expiries);
         Bytes = 0;
-        foreach (var (_, reservation) in open)
+        foreach (var row in open)
         {
-            Add(reservation);
+            Add(row.Reservation);
+            HoldBack(row.Reservation.Id, row.IsHeldBack);
         }
     }
 
@@ -128,6 +152,9 @@ internal sealed class PendingBook
         // Its links in the lists by account and by expiry.
         public int InAccounts;
         public int InExpiry;
+
+        // True if it is in no list by expiry.
+        public bool IsHeldBack;
     }
 }
 

@@ -240,6 +240,9 @@ public sealed class ShardState
     public bool TryGetPending(TransactionId id, [NotNullWhen(true)] out Reservation? reservation) =>
         PendingBook.TryGet(id, out reservation);
 
+    /// <summary>True if a freeze keeps a scheduled reservation from being posted. <see cref="NextExpiry"/> ignores it meanwhile.</summary>
+    public bool HoldsBack(Reservation reservation) => reservation.IsHeldBack(IsFrozen);
+
     /// <summary>An account's grants in the order of drawing. An expired one is listed until it lapses. The list never changes.</summary>
     public IReadOnlyList<Grant> GrantsOf(AccountId id) => GrantBook.AreNone ? [] : GrantBook.Of(id).ToArray();
 
@@ -394,6 +397,18 @@ public sealed class ShardState
         HeadHash = head.Hash();
         _frontier = frontier;
     }
+
+    /// <summary>Stops or starts the timer of an open reservation, according to the present freezes.</summary>
+    internal void ApplyFreezesTo(Reservation reservation)
+    {
+        if (reservation.PostsWhenDue)
+        {
+            PendingBook.HoldBack(reservation.Id, HoldsBack(reservation));
+        }
+    }
+
+    private bool IsFrozen(AccountSide side) =>
+        AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(Settings, side);
 
     private static Timestamp? Earlier(Timestamp? one, Timestamp? other) => one is null || other < one ? other : one;
 }

@@ -158,6 +158,11 @@ public static partial class SnapshotCodec
 
         reader.End();
         input.End();
+        foreach (var (_, reservation) in state.PendingBook.Numbered)
+        {
+            state.ApplyFreezesTo(reservation);
+        }
+
         return state;
     }
 

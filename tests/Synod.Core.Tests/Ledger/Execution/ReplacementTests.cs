@@ -46,13 +46,15 @@ public sealed class ReplacementTests : IDisposable
         _shard.Have(new CapturePending(Make.Id("part"), Make.Id("r"), [new(10)]), Pay("debt", 500) with { PastOverdraft = true }, Freeze);
         var half = Make.Move("ada", "sales", 25);
 
-        Assert.Equal(RefusalCode.AccountFrozen, _shard.Refusal(For("r", Make.Post("s", half, half, Make.Move("ada", "sales", 1)))));
-        Assert.Equal(RefusalCode.AccountFrozen, _shard.Refusal(For("r", Make.Post("s", Make.Move("ada", "bob", 1)))));
-        Assert.Equal(RefusalCode.InsufficientFunds, _shard.Refusal(For("r", Pay("s", 51)) with { PastFreeze = true }));
-        _shard.Have(For("r", Make.Post("s", half, half)) with { PastFreeze = true });
+        Assert.Equal(RefusalCode.AccountFrozen, _shard.Refusal(Rest(Make.Post("s", half, half, Make.Move("ada", "sales", 1)))));
+        Assert.Equal(RefusalCode.AccountFrozen, _shard.Refusal(Rest(Make.Post("s", Make.Move("ada", "bob", 1)))));
+        Assert.Equal(RefusalCode.InsufficientFunds, _shard.Refusal(Rest(Pay("s", 51)) with { PastFreeze = true }));
+        _shard.Have(Rest(Make.Post("s", half, half)) with { PastFreeze = true });
 
         Assert.Equal(RefusalCode.AccountFrozen, _shard.Refusal(Pay("next", 1)));
         Assert.Single(Entries.OfType<AccountChanged>());
+
+        static SubmitTransaction Rest(SubmitTransaction successor) => For("r", successor) with { IfRemaining = [new(50)] };
     }
 
     [Fact]
@@ -202,7 +204,7 @@ public sealed class ReplacementTests : IDisposable
                 4 => new CapturePending(Make.Id(id), Make.Id(last), [new(3)]),
                 5 => Make.Change("ada", status: random.Next(3) == 0 ? AccountStatus.Frozen : AccountStatus.Open),
                 6 or 7 or 8 => next,
-                _ => For(last, next) with { PastFreeze = random.Next(3) == 0 },
+                _ => For(last, next) with { PastFreeze = random.Next(3) == 0, IfRemaining = RemainingOf(last) },
             };
             if (_shard.Do(command) is Outcome.Applied && command is SubmitTransaction submit && submit.Transfers[0] == moved)
             {
@@ -282,6 +284,9 @@ public sealed class ReplacementTests : IDisposable
             };
         }
     }
+
+    private Amount[]? RemainingOf(string id) =>
+        _shard.Draft.Overlay.Pendings.TryGetOpen(Make.Id(id), out var open) ? [.. open.Transfers.Select(one => one.Amount)] : null;
 
     private static SubmitTransaction For(string replaced, SubmitTransaction successor) => successor with { Replaces = Make.Id(replaced) };
 }

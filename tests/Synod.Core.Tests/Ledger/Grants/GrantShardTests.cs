@@ -27,24 +27,27 @@ public sealed class GrantShardTests : IDisposable
     }
 
     [Fact]
-    public void A_participant_takes_only_permanent_money_and_lapses_first()
+    public void A_participant_takes_only_permanent_money_for_a_reversal_and_lapses_first()
     {
         var eleven = Make.Post("t", Make.Move(B, C, 1), Make.Move(A, B, 11));
 
-        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Leg(eleven, 0)));
+        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(LegOfReversal(eleven)));
         _ledger[0].Next(100, expire: false);
         _ledger.Prepare(eleven with { Transfers = [eleven.Transfers[0], Make.Move(A, B, 10)] }, 0);
         Assert.Equal("Lapsed A 30 at 100", _ledger[0].Lapses());
     }
 
     [Fact]
-    public void A_bound_on_another_shard_moves_the_home_so_the_payment_takes_permanent_money()
+    public void A_bound_on_another_shard_moves_the_home_so_the_payment_is_refused()
     {
         var pay = Make.Post("pay", Make.Move(A, B, 10)) with { Bounds = [new Bound(Make.Account(B), AtMost: Make.Units(100))] };
         var home = Legs.HomeOf(pay.Transfers, pay.Formulas, pay.Bounds, new ShardLayout(Count));
         Assert.Equal(1, home);
 
-        var vote = _ledger.Prepare(Leg(pay, 0) with { Home = home }, 0);
+        Assert.Equal(RefusalCode.AgainstGrant, _ledger[0].Refusal(Leg(pay, 0) with { Home = home }));
+
+        // Stored blocks have such legs, and must still be replayed and audited. A leg's entry does not show whether it is a reversal's.
+        var vote = _ledger.Prepare(LegOfReversal(pay) with { Home = home }, 0);
         _ledger.Do(home, new DecideTransaction(pay, Agree(pay.Transfers, 1, vote)));
         _ledger.Next().SettleAll();
 
@@ -54,7 +57,7 @@ public sealed class GrantShardTests : IDisposable
     [Fact]
     public void A_held_leg_keeps_its_permanent_money_from_the_homes_payments()
     {
-        _ledger.Prepare(Make.Post("t", Make.Move(B, C, 1), Make.Move(A, B, 10)), 0);
+        _ledger.Prepare(LegOfReversal(Make.Post("t", Make.Move(B, C, 1), Make.Move(A, B, 10))), 0);
 
         Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Refund("cash", "funds", 1)));
         Assert.Equal("Drawn A 30", _ledger[0].ChangesOf(Make.Post("pay", Make.Move(A, World, 30))));
@@ -65,12 +68,15 @@ public sealed class GrantShardTests : IDisposable
     {
         _ledger[0].Have(Make.Post("debt", Make.Move(A, World, 45)) with { PastOverdraft = true }, Give("B", 7, 100, to: A, from: World));
 
-        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(Leg(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 20)), 0)));
-        _ledger.Prepare(Make.Post("t", Make.Move(B, A, 20), Make.Move(A, B, 15)), 0);
+        Assert.Equal(RefusalCode.InsufficientFunds, _ledger[0].Refusal(PassOn("t", 20)));
+        _ledger.Prepare(PassOn("t", 15), 0);
         Assert.Null(_ledger[0].Draft.Feature);
-        _ledger.Prepare(Make.Post("u", Make.Move(B, A, 20), Make.Move(A, B, 16)), 0);
+        _ledger.Prepare(PassOn("u", 16), 0);
         Assert.Equal(StoreFeature.LoweredDebt, _ledger[0].Draft.Feature);
         Assert.Equal("B 7/0, = 2", _ledger[0].Wallet(A));
+
+        static PrepareTransaction PassOn(string id, UInt128 amount) =>
+            LegOfReversal(Make.Post(id, Make.Move(B, A, 20), Make.Move(A, B, amount)));
     }
 
     [Fact]
@@ -84,4 +90,6 @@ public sealed class GrantShardTests : IDisposable
             RefusalCode.AgainstGrant, _ledger[0].Refusal(new DecideTransaction(grant, _ledger.PrepareAll(grant)))));
         Assert.Equal("Given funded 5", _ledger[0].ChangesOf(new DecideTransaction(funded, _ledger.PrepareAll(funded))));
     }
+
+    private static PrepareTransaction LegOfReversal(SubmitTransaction transfers) => Leg(transfers, 0) with { IsReversal = true };
 }

@@ -190,7 +190,9 @@ public sealed class LimitRuleTests : IDisposable
     [Fact]
     public void Gifts_and_draws_count_and_lapses_do_not()
     {
-        _shard.Have(Limit(500, account: "promo"), Give("A", 500, until: 100), Pay("a", 100)).Exceeds(Give("B", 1, until: 100));
+        var limit = Set(Per(LimitPeriod.Day, 500) with { CapsIncoming = true }) with { Id = Make.Account("promo") };
+
+        _shard.Have(limit, Give("A", 500, until: 100), Pay("a", 100)).Exceeds(Give("B", 1, until: 100));
 
         Assert.Equal("Lapsed A 400 at 100", _shard.Next(100).Lapses());
         Assert.Equal(("100 100", "500"), (_shard.Used(), _shard.Used("promo")));

@@ -17,16 +17,18 @@ internal static class Limits
         return shard.Have(Wallets.TopUp("in", 10_000), Limit(100, 250)).Next(3);
     }
 
-    public static ChangeAccount Limit(UInt128? day, UInt128? month = null, string account = "ada") => new(Make.Account(account), null)
-    {
-        DebitLimits = [.. Of(LimitPeriod.Month, month), .. Of(LimitPeriod.Day, day)],
-    };
+    public static ChangeAccount Limit(UInt128? day, UInt128? month = null, string account = "ada") =>
+        Set([.. Of(LimitPeriod.Month, month), .. Of(LimitPeriod.Day, day)]) with { Id = Make.Account(account) };
 
     public static DebitLimit Per(LimitPeriod period, UInt128 amount, int? start = null, int? warn = null) =>
         new(period, new(amount)) { StartDay = start, WarnAtPercent = warn };
 
-    /// <summary>Replaces Ada's limits.</summary>
-    public static ChangeAccount Set(params DebitLimit[] limits) => new(Make.Account("ada"), null) { DebitLimits = limits };
+    /// <summary>Gives Ada these limits, and removes her others.</summary>
+    public static ChangeAccount Set(params DebitLimit[] limits) => new(Make.Account("ada"), null)
+    {
+        DebitLimits = limits,
+        RemoveLimits = [.. LimitPeriods.InOrder.Except(limits.Select(limit => limit.Per))],
+    };
 
     /// <summary>Changes the present period of one of Ada's limits.</summary>
     public static ChangeAccount ThisPeriod(int revision, LimitPeriod period, long resetsAt, UInt128? extra = null, bool reset = false) =>

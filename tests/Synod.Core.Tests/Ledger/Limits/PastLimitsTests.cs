@@ -72,7 +72,7 @@ public sealed class PastLimitsTests : IDisposable
     {
         _shard.Have(Hold("r", 80), new CapturePending(Make.Id("part"), Make.Id("r"), [Make.Units(30)]));
 
-        _shard.Have(Hold("s", 70).Instead("r").AsCorrection(), Make.VoidIt("s"));
+        _shard.Have(Hold("s", 70).Instead("r").AsCorrection() with { IfRemaining = [new(50)] }, Make.VoidIt("s"));
 
         Assert.Equal("30 30", _shard.Used());
     }

@@ -11,7 +11,7 @@ public sealed class EmptyValueTests
     private static readonly string[] Values = ["null", "{}", "[]", "\"\"", "0", "\"0\""];
 
     // The empty values that the docs give a meaning: the end of the field's path, the value, and a part of its effect. The first match
-    // counts. Null is not listed, since the document says where it stands for an omitted field.
+    // counts. Null is listed only for a response's model that a request reuses: elsewhere the document says where it means "omitted".
     private static readonly (string Field, string Value, string Effect)[] Meanings =
     [
         ("ChangeAccount.metadata", "{}", "\"metadata\":{},\"metadataSalt\":null"),
@@ -21,6 +21,8 @@ public sealed class EmptyValueTests
         (".revision", "0", AsOmitted),
         ("SetChart.rules", "[]", "\"rules\":[]"),
         (".debitLimits", "[]", AsOmitted),
+        (".removeLimits", "[]", AsOmitted),
+        (".capsIncoming", "null", AsOmitted),
         (".prefix", "\"\"", AsOmitted),
         (".kinds", "[]", AsOmitted),
         ("ImportKeys.changes", "[]", ""),

@@ -26,7 +26,7 @@ internal static class WriteSamples
                                                   {'debit': 'bank', 'credit': 'bob', 'amount': '100', 'expiresAt': '2099'}]}}]}
         """;
 
-    public const string Limit = "{'per': 'month', 'amount': '9000', 'startDay': 2, 'warnAtPercent': 80}";
+    public const string Limit = "{'per': 'month', 'amount': '9000', 'startDay': 2, 'warnAtPercent': 80, 'capsIncoming': true}";
 
     private const string Pay = "'transfers': [{'debit': 'ada', 'credit': 'sales', 'amount': '50'}]";
     private const string Notes = "'reference': 'R', 'metadata': {'k': 'v'}, 'pastOverdraft': true, 'pastFreeze': true, 'pastLimits': true";
@@ -60,6 +60,7 @@ internal static class WriteSamples
         new("CloseBooks", "{'before': '2024'}"),
         new("ChangeAccount", $"{{'overdraft': '5', 'status': 'frozen', 'metadata': {{'k': 'v'}}, 'debitLimits': [{Limit}]}}", "bob"),
         new("ChangeAccount", "{'revision': 1, 'thisPeriod': {'per': 'month', 'resetsAt': '~', 'extra': '5', 'reset': true}}", "sales"),
+        new("ChangeAccount", "{'overdraft': '5', 'removeLimits': ['month']}", "sales"),
         new("ChangeTransactionMetadata", "{'metadata': {'k': 'v'}, 'revision': 0}", "top-up"),
         new("SetChart", $$"""
             {'revision': 0, 'rules': [{'accounts': 'c:*', 'asset': 'EUR/2', 'normalSide': 'credit', 'overdraft': '5', 'with': ['bank'],

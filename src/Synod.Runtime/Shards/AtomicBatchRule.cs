@@ -1,0 +1,44 @@
+namespace Synod.Runtime;
+
+/// <summary>
+/// Refuses an atomic batch that makes a new transaction beside a void, post, capture or reversal that another request has done. Two workers
+/// could otherwise both void one reservation, and each bill it under its own id. An exact retry makes nothing new, and passes.
+/// </summary>
+/// <param name="firstIndex">The position in the shard's tree of the batch's first entry.</param>
+internal sealed class AtomicBatchRule(ulong firstIndex)
+{
+    private const string Advice = "An atomic batch cannot add a new transaction to that, because another worker may have made its own. "
+        + "If you do want the new items, send only those.";
+
+    private Refusal? _doneEarlier;
+    private bool _hasNewTransaction;
+
+    /// <summary>Notes the outcome of the next item. Returns the refusal of the batch, or null.</summary>
+    /// <param name="item">The item's number in the batch.</param>
+    /// <param name="command">The item.</param>
+    /// <param name="outcome">Its outcome; null if it has a new entry.</param>
+    public Refusal? After(int item, Command command, Outcome? outcome)
+    {
+        if (outcome is Outcome.Refused refused)
+        {
+            return refused.Why with { Item = item };
+        }
+
+        if (outcome is Outcome.Repeated repeated && repeated.Index < firstIndex && RefusalOfRepeat(command) is { } refusal)
+        {
+            _doneEarlier ??= refusal with { Item = item };
+        }
+
+        _hasNewTransaction |= outcome is null && command is SubmitTransaction or CapturePending or ReverseTransaction;
+        return _hasNewTransaction ? _doneEarlier : null;
+    }
+
+    private static Refusal? RefusalOfRepeat(Command command) => command switch
+    {
+        VoidPending @void => new(RefusalCode.AlreadyVoided, $"An earlier request has voided '{@void.Id}'. {Advice}"),
+        PostPending post => new(RefusalCode.AlreadyPosted, $"The reservation '{post.Id}' was posted earlier. {Advice}"),
+        CapturePending capture => new(RefusalCode.TransactionConflict, $"An earlier request has made the capture '{capture.Id}'. {Advice}"),
+        ReverseTransaction reverse => new(RefusalCode.TransactionConflict, $"An earlier request has made '{reverse.Id}'. {Advice}"),
+        _ => null,
+    };
+}

@@ -1,0 +1,84 @@
+using Synod.Ledger;
+using static Synod.Runtime.Tests.ShardedBank;
+
+namespace Synod.Runtime.Tests;
+
+/// <summary>An account's grants, freeze and limits bind also if another shard decides its payment.</summary>
+public class LegRuleTests
+{
+    private static readonly AccountId First = On(0, 0);
+    private static readonly AccountId Giver = On(1, 0);
+    private static readonly AccountId Bob = On(1, 1);
+    private static readonly AccountId Shop = On(2, 1);
+    private static readonly SubmitTransaction TopUp = Pay("in", null, (First, Bob, 100));
+    private static readonly SubmitTransaction Dinner = Pay("dinner", null, (First, Shop, 30), (Bob, Shop, 30));
+
+    [Fact]
+    public async Task A_leg_that_would_pass_over_a_grant_is_refused()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        var earlier = Dinner with { Id = TransactionId.Parse("lunch") };
+        await bank.SubmitAsync(earlier);
+        await bank.SubmitAsync(Pay("plan", null, (Giver, Bob, 50)) with { Expiries = [new(0, Timestamp.Max)] });
+
+        Assert.Equal(nameof(RefusalCode.AgainstGrant), Say(await bank.SubmitAsync(Dinner)));
+        Assert.Equal(nameof(RefusalCode.AgainstGrant), Say(await bank.SubmitAsync(Dinner with { Pending = new PendingTerms(null) })));
+        Assert.Equal("120", await bank.BalanceAsync(Bob));
+
+        // A retry keeps its response, a reversal takes permanent money anywhere, and a spent grant forbids nothing.
+        Assert.Equal("repeat", Say(await bank.SubmitAsync(earlier)));
+        var refund = new ReverseTransaction(TransactionId.Parse("back"), TopUp.Id) { Amounts = [new Amount(10)] };
+        Assert.Equal("new", Say(await bank.SubmitAsync(refund)));
+        Assert.Equal("new", Say(await bank.SubmitAsync(Pay("own", null, (Bob, Shop, 50)))));
+        Assert.Equal("new", Say(await bank.SubmitAsync(Dinner)));
+    }
+
+    [Theory]
+    [InlineData(false, "60")]
+    [InlineData(true, "0")]
+    public async Task A_freeze_holds_back_a_payment_that_another_shard_would_post(bool isVoided, string paid)
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        await bank.SubmitAsync(Dinner with { Pending = new() { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(1)) } });
+        await ChangeAsync(bank, AccountStatus.Frozen);
+
+        bank.Time.Advance(TimeSpan.FromMinutes(2));
+        await bank.SubmitAsync(Pay("later", null, (First, On(0, 1), 1)));
+
+        Assert.Equal(["0", "100"], await bank.BalancesAsync(Shop, Bob));
+        if (isVoided)
+        {
+            Assert.Equal("new", Say(await bank.SubmitAsync(new VoidPending(Dinner.Id))));
+        }
+
+        await ChangeAsync(bank, AccountStatus.Open);
+        Assert.Equal(paid, await bank.BalanceAsync(Shop));
+
+        var due = new PendingTerms { PostAt = Timestamp.From(bank.Time.GetUtcNow()) };
+        await bank.SubmitAsync(Pay("next", due, (First, Shop, 1), (Bob, On(2, 2), 7)));
+        Assert.Equal("7", await bank.BalanceAsync(On(2, 2)));
+    }
+
+    [Fact]
+    public async Task A_refund_through_a_limited_account_does_not_count()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(new ChangeAccount(Bob, null) { DebitLimits = [new(LimitPeriod.Day, new Amount(30))] });
+        var call = Pay("call", null, (First, Bob, 30), (Bob, Shop, 30));
+        await bank.SubmitAsync(call);
+
+        Assert.Equal("new", Say(await bank.SubmitAsync(new ReverseTransaction(TransactionId.Parse("refund"), call.Id))));
+
+        Assert.Equal(new Amount(30), Assert.Single((await bank.Ledger.AskAsync(new FindAccount(Bob), default))!.DebitLimits).Used);
+    }
+
+    // The clock moves, since the router pauses before it checks what it has told the other shards.
+    private static async Task ChangeAsync(ShardedBank bank, AccountStatus status)
+    {
+        var change = bank.SubmitAsync(new ChangeAccount(Bob, null) { Status = status });
+        await bank.Time.AdvanceUntilAsync(TimeSpan.FromMilliseconds(20), () => change.IsCompleted);
+        Assert.Equal("new", Say(await change));
+    }
+}
