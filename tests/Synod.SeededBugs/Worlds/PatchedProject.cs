@@ -152,7 +152,7 @@ internal sealed class PatchedProject
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal)
                 || Path.GetFileName(path).StartsWith("SQLitePCLRaw.", StringComparison.Ordinal)
-                || Path.GetFileName(path) is "Microsoft.Data.Sqlite.dll"
+                || Path.GetFileName(path) is "Microsoft.Data.Sqlite.dll" or "NodaTime.dll"
                 || Path.GetFileName(path) is "Microsoft.Extensions.Logging.Abstractions.dll" or "BouncyCastle.Cryptography.dll")
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
