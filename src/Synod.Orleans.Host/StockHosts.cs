@@ -1,4 +1,5 @@
 using Synod.Gateway;
+using Synod.Grains;
 using Synod.Orleans;
 
 namespace Synod.Silo;
@@ -71,6 +72,7 @@ internal sealed class StockHosts : ISiloHosts
     private WebApplication BuildGateway(SiloProgram.Stock program, SiloOptions options, SiloStore store, GatewayHost host)
     {
         var ledgers = Services.GetRequiredService<ILedgerService>();
+        var subscriptions = Services.GetRequiredService<SubscriptionMonitor>();
         var gateway = host.Build(SiloLog.ServiceName, ledgers, new LastBackup(() => store.BackupNote), builder =>
         {
             // Saves each request two changes of thread: it runs on the pool thread that received it, and its answer is sent by the thread
@@ -78,6 +80,7 @@ internal sealed class StockHosts : ISiloHosts
             builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
             builder.Services.Configure<HostOptions>(stop => stop.ShutdownTimeout = SiloCommand.MaxDrain);
             builder.Services.AddSingleton<IStartupFilter>(Services.GetRequiredService<GatewayPipeline>());
+            builder.Services.AddSingleton<IClusterSubscriptions>(new ClusterSubscriptions(subscriptions));
             SiloLog.AddTo(builder, options.Log);
         });
         program.MapPreviews?.Invoke(gateway);

@@ -14,7 +14,8 @@ namespace Synod.Orleans;
 internal sealed record DeliveryFailure(string Problem, bool IsPassing, Exception Cause)
 {
     private const string LostHistory = "The ledger no longer has the events up to its position, as after a recovery with data loss. "
-        + "To go on from the last common event, run 'synod subscription resume' with the ledger's name.";
+        + "To go on from the last common event, run 'synod subscription resume' with the ledger's name. "
+        + "Your own silo serves that command through MapSynodGateway().";
 
     private static readonly Counter<long> Failures = new Meter(GatewayTelemetry.Name).CreateCounter<long>(
         "synod.subscription.failures", "{failure}", "Failed attempts to deliver events to grains, by subscription.");

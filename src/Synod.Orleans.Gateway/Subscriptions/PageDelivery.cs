@@ -4,18 +4,23 @@ using Synod.Grains;
 namespace Synod.Orleans;
 
 /// <summary>The calls that a page of events still needs: those of different grains in parallel, and those of one grain in order.</summary>
-internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page, Func<LedgerEvent, IEnumerable<string>> keysOf)
+/// <param name="maxBatch">The most events in one call.</param>
+internal sealed class PageDelivery(
+    SubscriberGrains subscribers, EventSlice page, Func<LedgerEvent, IEnumerable<string>> keysOf, int maxBatch = int.MaxValue)
 {
     private readonly Recipient[] _recipients =
     [
         .. page.Events.SelectMany(keysOf, (happened, key) => (happened, key)).GroupBy(call => call.key, call => call.happened)
-            .Select(events => new Recipient(subscribers, events.Key, [.. events])),
+            .Select(events => new Recipient(subscribers, events.Key, [.. events], maxBatch)),
     ];
 
     public EventSlice Page => page;
 
     /// <summary>The undelivered events, each counted once for each of its grains.</summary>
     public int EventsLeft => _recipients.Sum(recipient => recipient.EventsLeft);
+
+    /// <summary>The size to which failures have shrunk the batches of the grains that are not done.</summary>
+    public int MaxBatch => _recipients.Where(recipient => recipient.EventsLeft > 0).Min(recipient => (int?)recipient.BatchSize) ?? maxBatch;
 
     /// <summary>Makes the remaining calls. A grain that fails gets no further event, and holds up no other grain.</summary>
     /// <exception cref="SubscriberException">The first failure, after all other grains are done.</exception>
@@ -26,10 +31,11 @@ internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page
     }
 
     /// <summary>One grain, and its events in the page.</summary>
-    private sealed class Recipient(SubscriberGrains subscribers, string key, LedgerEvent[] events)
+    private sealed class Recipient(SubscriberGrains subscribers, string key, LedgerEvent[] events, int maxBatch)
     {
         private int _delivered;
-        private int _batchSize = subscribers.TakesBatches ? events.Length : 1;
+
+        public int BatchSize { get; private set; } = subscribers.TakesBatches ? maxBatch : 1;
 
         public int EventsLeft => events.Length - _delivered;
 
@@ -38,7 +44,7 @@ internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page
             while (EventsLeft > 0)
             {
                 stop.ThrowIfCancellationRequested();
-                var batch = events[_delivered..(_delivered + Math.Min(_batchSize, EventsLeft))];
+                var batch = events[_delivered..(_delivered + Math.Min(BatchSize, EventsLeft))];
                 try
                 {
                     await CallAsync(subscribers.Find(grains, key), batch).WaitAsync(stop);
@@ -46,7 +52,7 @@ internal sealed class PageDelivery(SubscriberGrains subscribers, EventSlice page
                 catch (Exception e) when (!stop.IsCancellationRequested)
                 {
                     // A batch may take longer than a call may. And if one event is at fault, the retries close in on it.
-                    _batchSize = (batch.Length + 1) / 2;
+                    BatchSize = (batch.Length + 1) / 2;
                     throw new SubscriberException($"The grain '{key}' fails at {Describe(batch)}: {e.Message}", e);
                 }
 

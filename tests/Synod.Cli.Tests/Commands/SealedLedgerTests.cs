@@ -11,12 +11,12 @@ public sealed class SealedLedgerTests : BackedUpBank
     private string Purge => $"ledger purge bank --yes --export {Files["export"]}";
 
     [Fact]
-    public async Task Creating_it_again_warns()
+    public async Task Creating_it_again_is_refused()
     {
         Assert.Empty((await DoAsync("ledger create bank --shards 4")).Error);
         await DoAsync("ledger delete bank");
 
-        await DoAsync("ledger create bank --shards 4", words: "is sealed for deletion");
+        await DoAsync("ledger create bank --shards 4", ExitCode.Refused, "is sealed for deletion");
     }
 
     [Fact]

@@ -81,7 +81,14 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
     public void Reload() => _mustReload = true;
 
     /// <summary>Frees the page that has failed. The next step reads it again, and repeats the calls that had succeeded.</summary>
-    public void DropPage() => _pass?.Page = null;
+    public void DropPage()
+    {
+        if (_pass is { Page: { } page })
+        {
+            _pass.MaxBatch = page.MaxBatch;
+            _pass.Page = null;
+        }
+    }
 
     /// <summary>Delivers a page. A failed step must be repeated, and goes on at the call that has failed.</summary>
     public async Task StepAsync(CancellationToken stop)
@@ -158,13 +165,14 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
                 await stored.SaveAsync(new LedgerPosition { Cursor = pass.Cursor, Heights = before.Heights, Hashes = before.Hashes }, stop);
             }
 
-            pass.Page = new PageDelivery(context.Subscription.Subscribers, page, KeysOf);
+            pass.Page = new PageDelivery(context.Subscription.Subscribers, page, KeysOf, pass.MaxBatch);
         }
 
         await pass.Page.DeliverAsync(context.Grains, context.DeliveryPass, stop);
         pass.Cursor = pass.Page.Page.Next;
         Clock.End(pass.Page.Page);
         pass.Page = null;
+        pass.MaxBatch = int.MaxValue;
     }
 
     // A ledger that was behind when the last activation ended has no listed heights.
@@ -195,6 +203,9 @@ internal sealed class LedgerFeed(LedgerName ledger, FeedContext context)
 
         /// <summary>The page after it; null until it is read.</summary>
         public PageDelivery? Page { get; set; }
+
+        /// <summary>The most events of that page in one call. It outlasts a dropped page, so that batches go on shrinking.</summary>
+        public int MaxBatch { get; set; } = int.MaxValue;
 
         /// <summary>The position after its last page.</summary>
         public LedgerPosition ToPosition() => new()
