@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Azure;
 using Azure.Data.Tables;
-using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 

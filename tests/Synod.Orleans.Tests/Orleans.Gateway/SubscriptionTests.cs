@@ -199,7 +199,7 @@ public sealed class SubscriptionTests
         var rent = new Transfer(AccountId.Parse("wallets:ada"), AccountId.Parse("sales"), new Amount(90));
         await client.SubmitAsync(Shop, new SubmitTransaction(TransactionId.Parse("rent"), rent));
 
-        await Eventually.TrueAsync(() => _app.Calls.Count > 0);
+        await Eventually.TrueAsync(() => !_app.Calls.IsEmpty);
         Assert.Equal(["wallets:ada"], _app.SubjectsOf("wallets:ada"));
     }
 
