@@ -4,12 +4,16 @@
 import { ask, path, withQuery } from './api.js';
 import { isBackupUnknown, troublesOf } from './cluster/troubles.js';
 import { h } from './dom.js';
-import { counted, dayOf, monthAfter, period, today } from './format.js';
+import { count, counted, dayOf, monthAfter, period, today } from './format.js';
+import { limitLevel, limitName } from './limits.js';
+import { toAccount } from './links.js';
 import { toOrder } from './orders.js';
 import { toPending } from './pending.js';
 
 const DAY = 86_400_000;
 const STALE_DAYS = 7;
+const MOST_LIMITED = 1000;
+const MOST_NAMED = 3;
 
 /**
  * Findings appear as they arrive, since a service in trouble may not answer every question.
@@ -20,6 +24,7 @@ const STALE_DAYS = 7;
 export function attention({ ledger: { name: ledger }, rights, seesService, signal }, books, pending) {
   const checks = Object.entries({
     'pending transactions': pending.then(list => ofPending(ledger, list)),
+    'debit limits': ofLimits(ledger, signal),
     'closed months': books.then(ofClosing),
     ...rights.administers && { webhooks: ask(path(ledger, 'webhooks'), signal).then(answer => ofWebhooks(ledger, answer.webhooks)) },
     ...seesService && { 'the service': ask('/status', signal).then(status => ofService(ledger, status)) },
@@ -47,6 +52,31 @@ function ofPending(ledger, { transactions, next }) {
     finding(transactions.filter(one => !one.expiresAt && !one.postAt && Date.parse(one.timestamp) < Date.now() - STALE_DAYS * DAY),
       `Pending for over ${STALE_DAYS} days, with no expiry: `),
     next !== null && ['Only the newest ', toPending(ledger, 'pending transactions'), ' were checked.'],
+  ];
+}
+
+/** @type {(ledger: string, signal: AbortSignal) => Promise<Child[]>} */
+async function ofLimits(ledger, signal) {
+  const listOf = (/** @type {number} */ limitUsedPercent) => withQuery(path(ledger, 'accounts'), { limitUsedPercent });
+
+  // Accounts that have used only a little must not crowd out those that have reached a limit.
+  /** @type {Api.AccountList[]} */
+  const [reached, used] = await Promise.all([100, 1].map(percent => ask(`${listOf(percent)}&limit=${MOST_LIMITED}`, signal)));
+
+  /** @type {(list: Api.AccountList, level: string, text: string, percent: number) => Child} */
+  function finding({ accounts }, level, text, percent) {
+    const limitsOf = (/** @type {typeof accounts[number]} */ one) => one.debitLimits?.filter(limit => limitLevel(limit) === level) ?? [];
+    const found = accounts.filter(one => limitsOf(one).length > 0);
+    const named = found.slice(0, MOST_NAMED).map((one, i) =>
+      [i > 0 && ', ', toAccount(ledger, one.id), ` (${limitsOf(one).map(limit => limitName(limit.per).toLowerCase()).join(', ')})`]);
+    const more = found.length > MOST_NAMED && [' and ', h('a', { href: listOf(percent) }, `${count(found.length - MOST_NAMED)} more`)];
+    return found.length > 0 && [text, named, more];
+  }
+
+  return [
+    finding(reached, 'reached', 'Limit reached: ', 100),
+    finding(used, 'warning', 'Near a limit: ', 1),
+    used.next !== null && ['Only the first ', h('a', { href: listOf(1) }, 'accounts'), ' were checked for their limits.'],
   ];
 }
 

@@ -3,8 +3,10 @@
 
 import { ask, path, withQuery } from './api.js';
 import { fact, field, form, h, put } from './dom.js';
-import { amount, momentAt, readMoney, time } from './format.js';
-import { limitName, roomOf } from './limits.js';
+import { amount, dayOf, momentAt, readMoney, time } from './format.js';
+import { firstDayOf, limitName, roomOf } from './limits.js';
+
+/** @typedef {{title: Child, text?: Child}} Cause */
 
 /** @param {Api.Account} account */
 export const reservedOf = ({ balance, available }) => BigInt(balance) - BigInt(available);
@@ -14,35 +16,25 @@ export const overdraftOf = ({ overdraft, asset }) => overdraft === 'unlimited' ?
 
 /**
  * @param {Page} page
- * @param {Api.Account} now
+ * @param {Api.Account} account
  */
-export function decline({ ledger, id, signal }, now) {
-  const { asset, status, overdraft } = now;
+export function decline({ ledger, id, signal }, { asset }) {
   const result = h('div', { role: 'status' });
 
   /** @param {URLSearchParams} values */
   async function explain(values) {
     put(result);
     const [wanted, typed] = [readMoney(values.get('amount') ?? '', asset), values.get('time')];
-    const at = typed && momentAt(typed);
-    /** @type {Api.Account} */
-    const then = await ask(withQuery(path(ledger.name, 'accounts', id), { at }), signal);
-    const lacking = overdraft === 'unlimited' ? 0n : wanted - BigInt(then.available) - BigInt(overdraft);
-
-    // A read of the past has no limits. A payment out of a debit-normal account is a credit, which no limit counts.
-    const limits = now.normalSide === 'credit' ? then.debitLimits ?? [] : [];
-    const exceeded = limits.filter(limit => wanted > roomOf(limit));
+    const [at, here] = [typed && momentAt(typed), path(ledger.name, 'accounts', id)];
+    /** @type {Api.Account[]} */
+    const [now, then = now] = await Promise.all([ask(here, signal), ...at ? [ask(withQuery(here, { at }), signal)] : []]);
+    const causes = [...ofFunds(now, then, wanted), ...ofStatus(now), ...ofLimits(now, at, wanted)];
+    const [first, ...others] = causes.length > 0 ? causes : [unexplained(now, at)];
     put(result, h('div.note',
-      h('strong', lacking > 0n ? ['With today’s overdraft, the account was short by ', amount(lacking, asset)]
-        : exceeded.length > 0 ? 'This debit would exceed a limit' : 'The account had enough money'),
-      exceeded.map(limit =>
-        h('p', `The ${limitName(limit.per).toLowerCase()} leaves `, amount(roomOf(limit), asset), ' until ', time(limit.resetsAt), '.')),
-      h('p', lacking > 0n && lacking <= reservedOf(then) && 'Pending transactions had reserved the missing money. ',
-        status !== 'open' ? `The account is ${status} today. A ${status} account cannot pay.`
-        : lacking <= 0n && 'Other possible causes: a freeze, a lower overdraft, a debit limit, a balance bound, or the other account.'),
+      h('strong', first.title), first.text && h('p', first.text), others.map(one => h('p', one.title, '. ', one.text)),
       h('dl.facts', fact('Time', at ? time(at) : 'now'), fact('Balance then', amount(then.balance, asset)),
         fact('Reserved then', amount(reservedOf(then), asset)), fact('Available then', amount(then.available, asset)),
-        fact('Status today', status), fact('Overdraft today', overdraftOf(now)))));
+        fact('Status today', now.status), fact('Overdraft today', overdraftOf(now)))));
   }
 
   return h('details', h('summary', 'Explain a decline'),
@@ -51,3 +43,47 @@ export function decline({ ledger, id, signal }, now) {
       field(`Time in ${ledger.timeZone} (default: now)`, { name: 'time', type: 'datetime-local', step: 1 }), h('button', 'Explain')),
     result);
 }
+
+/** @type {(now: Api.Account, then: Api.Account, wanted: bigint) => Cause[]} */
+function ofFunds({ overdraft, asset }, then, wanted) {
+  const lacking = overdraft === 'unlimited' ? 0n : wanted - BigInt(then.available) - BigInt(overdraft);
+  return lacking <= 0n ? [] : [{
+    title: ['With today’s overdraft, the account was short by ', amount(lacking, asset)],
+    text: lacking <= reservedOf(then) && 'Pending transactions had reserved the missing money.',
+  }];
+}
+
+/** @type {(now: Api.Account) => Cause[]} */
+const ofStatus = ({ status }) =>
+  status === 'open' ? [] : [{ title: `The account is ${status} today`, text: `A ${status} account cannot pay.` }];
+
+/** @param {Api.Account} account A payment out of a debit-normal account is a credit, which no limit counts. */
+const limitsOf = ({ normalSide, debitLimits }) => normalSide === 'credit' ? debitLimits ?? [] : [];
+
+/**
+ * A read of the past has no limits. Today's use stands in for that of an earlier time in the same period.
+ * @type {(now: Api.Account, at: string | null, wanted: bigint) => Cause[]}
+ */
+function ofLimits(now, at, wanted) {
+  const texts = limitsOf(now).flatMap(limit => {
+    const name = `The ${limitName(limit.per).toLowerCase()}`;
+    if (at && dayOf(at) < firstDayOf(limit)) {
+      return wanted > BigInt(limit.amount) ? [[`${name} is `, amount(limit.amount, now.asset), ' today. ']] : [];
+    }
+
+    return wanted > roomOf(limit) ? [[`${name} leaves `, amount(roomOf(limit), now.asset), ' until ', time(limit.resetsAt), '. ']] : [];
+  });
+  return texts.length === 0 ? [] : [at
+    ? { title: 'A debit limit is the likely cause', text: [texts, 'The ledger does not keep how much was used at that time.'] }
+    : { title: 'This debit would exceed a limit', text: texts }];
+}
+
+/** @type {(now: Api.Account, at: string | null) => Cause} */
+const unexplained = (now, at) => at && limitsOf(now).length > 0 ? {
+  title: 'The account had enough money, but it has a debit limit',
+  text: 'The ledger does not keep how much of it was used at that time. Other possible causes: a freeze, a lower overdraft, '
+    + 'a balance bound, or the other account.',
+} : {
+  title: 'The account had enough money',
+  text: `Possible causes: ${at ? 'an earlier freeze or debit limit, a lower overdraft, ' : ''}a balance bound, or the other account.`,
+};

@@ -5,12 +5,12 @@ import { currentAddress } from './address.js';
 import { carryOut, keep, unanswered } from './deed.js';
 import { button, failure, form, h, put } from './dom.js';
 import { count } from './format.js';
-import { detailOf } from './limits.js';
+import { detailOf } from './refusals.js';
 import { table } from './table.js';
 
 const MOST_REFUSALS = 5;
 
-/** @typedef {{edit: () => void, reviewAgain: () => void, recheck?: Recheck}} Origin The form that a review came from. */
+/** @typedef {Pick<Review, 'recheck' | 'isCurrent'> & {edit?: () => void, reviewAgain: () => unknown}} Origin The source of a review. */
 
 const dialog = /** @type {HTMLDialogElement} */ (h('dialog', {
   'aria-labelledby': 'dialog-title', oncancel: (/** @type {Event} */ event) => isSending && event.preventDefault(),
@@ -67,36 +67,59 @@ export const refused = refusals => [
  * @param {(id: string) => Action | Promise<Action>} prepare
  * @param {Page['open']} open
  */
-async function begin(label, prepare, open) {
-  const loading = h('p.quiet', { 'aria-busy': 'true' }, 'Loading …');
-  step(label, loading, buttons(cancel()));
-  try {
-    const { title, fields, review } = await prepare(`console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`);
-    const edit = () => step(title, first);
-    const reviewAgain = () => {
+const begin = (label, prepare, open) => load(label, async loading => {
+  const { title, fields, review } = await prepare(`console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`);
+  const edit = () => step(title, first);
+  let isAgain = false;
+
+  function reviewAgain() {
+    isAgain = true;
+    if (fields === undefined) {
+      load(title, from => showReview(new URLSearchParams(), from));
+    } else {
       edit();
       /** @type {HTMLFormElement} */ (first).requestSubmit();
-    };
-
-    /** @type {(values: URLSearchParams, from: Element) => Promise<void>} */
-    const showReview = async (values, from) => {
-      const { shown, recheck, ...rest } = await review(values);
-      const deed = { title, to: currentAddress(), ...rest };
-      if (isShown(from)) {
-        step(title, shown, confirming(deed, open, fields === undefined ? undefined : { edit, reviewAgain, recheck }));
-      }
-    };
-    /** @type {HTMLElement} */
-    const first = form('form.stack', values => showReview(values, first), fields, buttons(h('button.primary', 'Review'), cancel()));
-    if (isShown(loading)) {
-      await (fields === undefined ? showReview(new URLSearchParams(), loading) : edit());
     }
+  }
+
+  /** @type {(values: URLSearchParams, from: Element) => Promise<void>} */
+  async function showReview(values, from) {
+    const notice = isAgain && outOfDate();
+    isAgain = false;
+    const { shown, recheck, isCurrent, ...rest } = await review(values);
+    const deed = { title, to: currentAddress(), ...rest };
+    if (isShown(from)) {
+      const origin = { edit: fields === undefined ? undefined : edit, reviewAgain, recheck, isCurrent };
+      step(title, notice, shown, confirming(deed, open, origin));
+    }
+  }
+
+  /** @type {HTMLElement} */
+  const first = form('form.stack', values => showReview(values, first), fields, buttons(h('button.primary', 'Review'), cancel()));
+  if (isShown(loading)) {
+    await (fields === undefined ? showReview(new URLSearchParams(), loading) : edit());
+  }
+});
+
+/**
+ * Shows a placeholder until the work shows its own step, and else the work's error.
+ * @param {string} title
+ * @param {(loading: Element) => Promise<void>} work
+ */
+async function load(title, work) {
+  const loading = h('p.quiet', { 'aria-busy': 'true' }, 'Loading …');
+  step(title, loading, buttons(cancel()));
+  try {
+    await work(loading);
   } catch (error) {
     if (isShown(loading)) {
-      step(label, failure(/** @type {Error} */ (error)), buttons(cancel('Close')));
+      step(title, failure(/** @type {Error} */ (error)), buttons(cancel('Close')));
     }
   }
 }
+
+const outOfDate = () => h('div.note.warning', { role: 'alert' }, h('strong', 'Your review was out of date'),
+  h('p', 'Nothing was changed. This review has the present state. Check it, and confirm again.'));
 
 /**
  * @param {Deed} deed
@@ -106,9 +129,19 @@ async function begin(label, prepare, open) {
 function confirming(deed, open, origin) {
   const main = h(deed.isGrave ? 'button.primary.grave' : 'button.primary', deed.label);
   return form('form.stack', async () => {
-    keep(deed);
-    await run(deed, open, false, origin);
-  }, buttons(main, origin && button('Back', origin.edit), cancel()));
+    const isCurrent = await origin?.isCurrent?.() ?? true;
+    if (!isShown(main)) {
+      return;
+    }
+
+    if (isCurrent) {
+      keep(deed);
+      await run(deed, open, false, origin);
+    } else {
+      await open(currentAddress());
+      origin?.reviewAgain();
+    }
+  }, buttons(main, origin?.edit && button('Back', origin.edit), cancel()));
 }
 
 /**
@@ -147,7 +180,7 @@ async function run(deed, open, isRepeat, origin) {
     const isStale = refusals[0].status === 409;
     const said = sent > 1 || deed.goesOn ? deed.inPart ?? 'Only some of the changes were made.'
       : isRepeat && isStale ? 'Someone else also changed this. The page shows the current state.' : 'Nothing was changed.';
-    step(title, h('p', said), refused(refusals), buttons(origin && !isStale && button('Back', origin.edit), cancel('Close')));
+    step(title, h('p', said), refused(refusals), buttons(origin?.edit && !isStale && button('Back', origin.edit), cancel('Close')));
   } else if (secret) {
     // The secret comes first: loading the page may fail.
     dialog.addEventListener('close', () => open(to, { done: deed }), { once: true });

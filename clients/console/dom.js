@@ -63,6 +63,11 @@ export function later(promise, waiting = 'Loading …', failed = failure) {
 export const failure = (error, title = error.title ?? 'Something went wrong') =>
   h('div.note.warning', { role: 'alert' }, h('strong', title), h('p', error.message));
 
+/** A mistake in a form, which the user can correct. */
+export class InputError extends Error {
+  title = 'Check your input';
+}
+
 /** @param {unknown} error */
 export const isAbort = error => error instanceof DOMException && error.name === 'AbortError';
 

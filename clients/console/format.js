@@ -1,7 +1,7 @@
 // @ts-check
 // Amounts and times as the browser's language writes them. Amounts are BigInts and strings, never floating-point numbers.
 
-import { h } from './dom.js';
+import { h, InputError } from './dom.js';
 
 // Longer amounts may wrap.
 const MOST_UNBROKEN = 18;
@@ -64,18 +64,24 @@ export function figure(minor, asset) {
 export const amount = (minor, asset = 'minor units') => [figure(minor, asset), '\u00a0', h('span.unit', unit(asset))];
 
 /**
- * Reads an amount as people type it: 1,234.56, 1.234,56 or 1 234. A single separator before three digits is read by the browser's language.
+ * Reads an amount as people type it: 1,234.56, 1.234,56, 1 234, .50 or €5.
+ * A single separator before three digits is read by the browser's language.
  * @param {string} text
  * @param {string} asset
  * @returns {bigint | null} Minor units; null if it is no amount of this asset.
  */
 export function parseMoney(text, asset) {
-  const bare = text.replace(/[\s'’]/g, '');
-  const [, before, separator, after] = /^(\d[\d.,]*)([.,])(\d+)$/.exec(bare) ?? [];
+  const [, lead, number = '', tail] = /^([\p{L}\p{Sc}]*)\s*([\d.,][\d\s.,'’]*?)\s*([\p{L}\p{Sc}]\S*)?$/u.exec(text.trim()) ?? [];
+  if ([lead, tail].some(currency => currency && !namesAsset(currency, asset))) {
+    return null;
+  }
+
+  const bare = number.replace(/[\s’]/g, '\'');
+  const [, before, separator, after] = /^([\d.,']*)([.,])(\d+)$/.exec(bare) ?? [];
   const isFraction = separator !== undefined && !before.includes(separator)
-    && (after.length !== 3 || separator === point || /\D/.test(before));
-  const [integer, fraction] = isFraction ? [before, after] : [bare, ''];
-  return /^(\d+|\d{1,3}([.,]\d{2,3})*[.,]\d{3})$/.test(integer) && fraction.length <= scaleOf(asset)
+    && (after.length !== 3 || separator === point || /\D|^0?$/.test(before));
+  const [integer, fraction] = isFraction ? [before || '0', after] : [bare, ''];
+  return /^(\d+|[1-9]\d{0,2}([.,']\d{2,3})*[.,']\d{3})$/.test(integer) && fraction.length <= scaleOf(asset)
     ? BigInt(integer.replace(/\D/g, '') + fraction.padEnd(scaleOf(asset), '0'))
     : null;
 }
@@ -88,7 +94,7 @@ export function parseMoney(text, asset) {
 export function readMoney(text, asset) {
   const minor = parseMoney(text, asset);
   if (minor === null) {
-    throw new Error(`‘${text}’ is not a valid ${unit(asset)} amount. Enter a number such as ${money(123456n, asset)}.`);
+    throw new InputError(`‘${text}’ is not a valid ${unit(asset)} amount. Enter a number such as ${money(123456n, asset)}.`);
   }
 
   return minor;

@@ -2,7 +2,7 @@
 // Debit limits as the pages show them. A newer service may send periods that are not known here.
 
 import { h } from './dom.js';
-import { amount, moment } from './format.js';
+import { amount, dayAfter, dayOf, monthAfter } from './format.js';
 
 /** @type {Record<string, string | undefined>} */
 const NAMES = { day: 'Daily limit', week: 'Weekly limit', month: 'Monthly limit' };
@@ -27,16 +27,29 @@ export function roomOf(limit) {
   return room > 0n ? room : 0n;
 }
 
-/** @param {Use} limit The tag of a limit that is used up, or has reached the share at which it warns. */
-export function limitTag(limit) {
+/** @param {Api.DebitLimit} limit The day on which its present period began. A month that lacks the start day begins on its last. */
+export function firstDayOf({ per, resetsAt, startDay }) {
+  const reset = dayOf(resetsAt);
+  if (per !== 'month') {
+    return dayAfter(reset, per === 'week' ? -7 : -1);
+  }
+
+  const [start, last] = [dayAfter(`${monthAfter(reset, -1)}-01`, (startDay ?? 1) - 1), dayAfter(`${monthAfter(reset, 0)}-01`, -1)];
+  return start < last ? start : last;
+}
+
+/** @param {Use} limit Whether it is used up, or has reached the share at which it warns. */
+export function limitLevel(limit) {
   if (roomOf(limit) === 0n) {
-    return h('span.tag.doubt', 'reached');
+    return 'reached';
   }
 
   const { used, warnAtPercent } = limit;
-  const isNear = typeof warnAtPercent === 'number' && BigInt(used) * 100n >= BigInt(warnAtPercent) * allowanceOf(limit);
-  return isNear && h('span.tag.doubt', 'warning');
+  return typeof warnAtPercent === 'number' && BigInt(used) * 100n >= BigInt(warnAtPercent) * allowanceOf(limit) ? 'warning' : null;
 }
+
+/** @param {Use} limit */
+export const limitTag = limit => limitLevel(limit) && h('span.tag.doubt', limitLevel(limit));
 
 /** @param {Api.LimitTerms} limit Its start day and its warning, as far as it has them. */
 export function termsText({ per, startDay, warnAtPercent }) {
@@ -54,17 +67,3 @@ export const limitText = (limit, asset) => [amount(limit.amount, asset), termsTe
 export const debitNormalNotice = ({ normalSide }) => normalSide === 'debit'
   && h('div.note.warning', h('strong', 'These limits cap what comes in'),
     h('p', 'This account is debit-normal, so a debit raises its balance. Payments out of it are credits, and no limit stops them.'));
-
-/**
- * The detail of a refusal, for the console's user. For a debit limit, the service gives the reset in UTC and advice for programs.
- * @param {{type?: string, detail?: string}} problem
- */
-export function detailOf({ type, detail = '' }) {
-  if (!type?.endsWith(':debit-limit-exceeded')) {
-    return detail;
-  }
-
-  const facts = detail.split(/(?<=\.) (?=[A-Z])/).filter(sentence => !/\bpast(Limits|Overdraft)\b/.test(sentence)).join(' ');
-  return `${facts.replace(/(?<=resets at )[\d-]+T[\d:.]+Z/, moment)} `
-    + 'To allow more for this period only, press ‘Adjust’ beside the limit on the account’s page.';
-}

@@ -22,17 +22,12 @@ export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transa
 /** @param {string} reversal Its id. Corrections and undone imports give their reversals these endings, and are no refunds. */
 export const isRefund = reversal => !/\/(reversal|undo)$/.test(reversal);
 
+/** @param {string} reversal Its id. */
+export const isCorrecting = reversal => reversal.endsWith('/reversal');
+
 /** @param {{id: string, reverses?: string | null} & import('./payment.js').Changing} transaction The tag of one that is no payment. */
 export const kindTag = transaction => transaction.reverses ? h('span.tag.refund', isRefund(transaction.id) ? 'refund' : 'reversal')
   : isLapse(transaction) ? h('span.tag.doubt', 'expired credit') : isGrant(transaction) && h('span.tag', 'grant');
-
-/** @param {Api.Transaction} transaction The API calls a refunded payment posted. */
-export const statusOf = ({ status, reverses, reversals, reversedBy, resolution }) => reversals.length === 0
-  ? resolution?.replacedBy ? 'replaced' : status
-  : `${reverses ? 'undone' : reversals.every(isRefund) ? 'refunded' : 'reversed'}${reversedBy ? '' : ' in part'}`;
-
-/** @param {Api.Transaction} transaction The tags of one that is not simply a posted payment. */
-export const tagsOf = transaction => [kindTag(transaction), statusOf(transaction) !== 'posted' && h('span.tag', statusOf(transaction))];
 
 /** @param {{id: string}} reversal The words before the id of its original. */
 export const reversalOf = ({ id }) => isRefund(id) ? 'Refund of' : 'Reversal of';

@@ -56,13 +56,14 @@ export const transactionsOf = (ledger, ids) => byId(ids, id => allTransactions(l
  * @param {string} ledger
  * @param {Query} filter
  * @param {number} most The reading stops when it has more than these.
+ * @param {AbortSignal} [signal]
  */
-export async function allTransactions(ledger, filter, most = Infinity) {
+export async function allTransactions(ledger, filter, most = Infinity, signal) {
   const all = [];
   let cursor = null;
   do {
     /** @type {Api.TransactionList} */
-    const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: 1000, cursor }));
+    const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: 1000, cursor }), signal);
     all.push(...page.transactions);
     cursor = page.next;
   } while (cursor !== null && all.length <= most);

@@ -2,21 +2,21 @@
 // An order is a reservation and the transactions that have replaced it, each under a new id. Lists show it once.
 
 import { path } from './api.js';
-import { h, put } from './dom.js';
-import { tagsOf, toTransaction } from './links.js';
-import { total } from './payment.js';
+import { h, isAbort, put } from './dom.js';
+import { headlineOf, movesMoney, postedBy } from './figures.js';
+import { capturesOf, readHistory } from './history.js';
+import { kindTag, toTransaction } from './links.js';
+import { reservedBy, reversed, total, wasReserved } from './payment.js';
 
 /** @typedef {Api.Transaction & {earlier: Api.Transaction[]}} Order Its newest listed step, with the steps before it, newest first. */
-
-/** @param {Api.Transaction} transaction */
-export const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
 
 /**
  * The reference of an order, which outlasts the ids of its steps. Null for any other transaction, and for an order without one.
  * @param {Api.Transaction} step
  * @param {boolean} hasOtherSteps A final bill looks like any payment otherwise.
  */
-export const titleOf = (step, hasOtherSteps = false) => (!step.reverses && (hasOtherSteps || wasReserved(step)) && step.reference) || null;
+export const titleOf = (step, hasOtherSteps = false) =>
+  (!step.reverses && (hasOtherSteps || wasReserved(step) || step.metadata?.corrects) && step.reference) || null;
 
 /** @type {(ledger: string, step: Api.Transaction, hasOtherSteps?: boolean) => Child} */
 export const toOrder = (ledger, step, hasOtherSteps) =>
@@ -46,14 +46,44 @@ export function foldSteps(newestFirst, byStep = new Map()) {
 }
 
 /**
- * Fills the first cell of a row. A later page may bring more steps, so an open list of them stays open.
- * @param {HTMLElement} cell
+ * The amount and the tags of a row, as the order's page has them. The history is read only if it can change them.
  * @param {string} ledger
  * @param {Order} order
+ * @param {AbortSignal} signal
+ * @param {boolean} isAlone True if the order's earlier steps are not listed with it, as when it was found by its id.
  */
-export function drawOrder(cell, ledger, order) {
-  const hasSteps = order.earlier.length > 0;
-  put(cell, toOrder(ledger, order, hasSteps), tagsOf(order), titleOf(order, hasSteps) && h('div.quiet.small', order.id),
-    hasSteps && h('details.steps.small', { open: cell.querySelector('details')?.open }, h('summary', 'Earlier steps'),
+export async function readHeadline(ledger, order, signal, isAlone = false) {
+  const { amount, status } = await hasHistory(ledger, order, signal, isAlone)
+    .then(async isNeeded => headlineOf(isNeeded ? await readHistory(ledger, order, signal) : null, order))
+    .catch(error => isAbort(error) ? Promise.reject(error) : { amount: total(order), status: 'history unavailable' });
+  return { amount, tags: [kindTag(order), status !== 'posted' && h('span.tag', status)] };
+}
+
+/** @type {(ledger: string, order: Order, signal: AbortSignal, isAlone: boolean) => Promise<boolean>} */
+async function hasHistory(ledger, order, signal, isAlone) {
+  if (order.status === 'pending' || order.resolution?.replacedBy) {
+    return false;
+  }
+
+  if (order.reversals.length > 0 || order.earlier.length > 0 || order.metadata?.corrects || (isAlone && wasReserved(order))) {
+    return true;
+  }
+
+  const mayHaveCaptures = wasReserved(order) && movesMoney([...reservedBy(order), ...reversed(postedBy(order))]);
+  return mayHaveCaptures && (await capturesOf(ledger, order, signal)).length > 0;
+}
+
+/**
+ * Fills the name and the total of a row. A later page may bring more steps, so an open list of them stays open.
+ * @param {{name: HTMLElement, total: HTMLElement}} cells
+ * @param {string} ledger
+ * @param {Order} order
+ * @param {AbortSignal} signal
+ */
+export async function drawOrder(cells, ledger, order, signal) {
+  const [hasSteps, { amount, tags }] = [order.earlier.length > 0, await readHeadline(ledger, order, signal)];
+  put(cells.total, amount);
+  put(cells.name, toOrder(ledger, order, hasSteps), tags, titleOf(order, hasSteps) && h('div.quiet.small', order.id),
+    hasSteps && h('details.steps.small', { open: cells.name.querySelector('details')?.open }, h('summary', 'Earlier steps'),
       order.earlier.map(step => h('div', toTransaction(ledger, step.id), ' ', total(step)))));
 }

@@ -15,12 +15,25 @@ export const sum = amounts => amounts.map(BigInt).reduce((total, one) => total +
 export const movesOf = ({ transfers, resolution, assets }) =>
   (resolution?.transfers.length ? resolution.transfers : transfers).map((one, i) => ({ ...one, asset: assets?.[i] ?? 'minor units' }));
 
+/** @param {Api.Transaction} transaction */
+export const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
+
+/** @param {Api.Transaction} transaction */
+export const reservedBy = transaction => movesOf({ ...transaction, resolution: null });
+
+/** @param {Api.Transaction} transaction The amounts that its captures have left. It has none once it has ended. */
+export const remainingOf = transaction => transaction.status !== 'pending' ? []
+  : movesOf(transaction).map((one, i) => ({ ...one, amount: transaction.remaining?.[i] ?? one.amount }));
+
 /** @typedef {Pick<Api.Transaction, 'grantChanges'>} Changing */
 
 /** @param {Changing} transaction */
 export const isGrant = ({ grantChanges }) => grantChanges?.some(one => one.kind === 'given') ?? false;
 
-export const USUAL_GIVERS = ['goodwill', 'expenses:goodwill', 'promotions', 'expenses:promotions'];
+export const USUAL_GIVERS = ['goodwill', 'expenses:goodwill', 'promotions', 'expenses:promotions', 'marketing', 'expenses:marketing'];
+
+/** The ending of the ids of *Give credit*. Without it, permanent credit looks like any payment. */
+export const CREDIT_ENDING = '/credit';
 
 /** @param {Changing} transaction Its id does not tell, since a caller may choose any id. */
 export const isLapse = ({ grantChanges }) => grantChanges?.some(one => one.kind === 'lapsed') ?? false;
@@ -45,7 +58,7 @@ export function netDebits(moves) {
  * The total of each asset: the sum of the net debits above zero. Money that passes through an account counts once.
  * @param {Move[]} moves
  */
-const totalsOf = moves => [...Map.groupBy(netDebits(moves), one => one.asset)]
+export const totalsOf = moves => [...Map.groupBy(netDebits(moves), one => one.asset)]
   .map(([asset, all]) => ({ asset, minor: sum(all.map(one => one.net).filter(net => net > 0n)) }));
 
 /** @param {Move[]} moves */
@@ -71,12 +84,12 @@ export const totals = moves => totalsOf(moves).map(({ minor, asset }) => h('span
 
 /** @param {Api.Transaction} transaction A reservation that posted nothing itself shows its reserved total, and says so. */
 export function total(transaction) {
-  const moves = movesOf(transaction);
+  const moves = transaction.status === 'pending' ? remainingOf(transaction) : movesOf(transaction);
   if (transaction.resolution === null || moves.some(one => one.amount !== '0')) {
     return totals(moves);
   }
 
-  return [totals(movesOf({ ...transaction, resolution: null })), ' ', h('span.unit', 'reserved')];
+  return [totals(reservedBy(transaction)), ' ', h('span.unit', 'reserved')];
 }
 
 /**

@@ -5,9 +5,8 @@ import { ask, path, withQuery } from './api.js';
 import { fact, h } from './dom.js';
 import { amount, count } from './format.js';
 import { endOf, kindTag } from './links.js';
-import { existingAccounts } from './lookup.js';
 import { titleOf, toOrder } from './orders.js';
-import { sum, textOf, total } from './payment.js';
+import { remainingOf, sum, textOf, total, totalsOf } from './payment.js';
 import { table } from './table.js';
 
 const MOST_READ = 50;
@@ -24,25 +23,23 @@ export const toPending = (ledger, text) => h('a', { href: withQuery(path(ledger,
  * @param {Page} page
  * @param {Api.TransactionList} list
  */
-export async function pending({ ledger }, { transactions, next }) {
+export function pending({ ledger }, { transactions, next }) {
   if (transactions.length === 0) {
     return h('p.quiet', next === null ? 'No money is reserved.' : 'None of the newest transactions is pending. Older ones may be.');
   }
 
-  // A list has the original amounts. Only the accounts show how much captures have left of them.
-  const debited = [...new Set(transactions.flatMap(one => one.transfers.map(transfer => transfer.debit)))];
-  const accounts = await existingAccounts(ledger, debited.slice(0, MOST_READ));
+  const reserved = Map.groupBy(transactions.flatMap(one => totalsOf(remainingOf(one))), one => one.asset);
   const atLeast = () => h('span.unit', 'at least ');
   return [
     h('dl.facts.money',
-      [...Map.groupBy(accounts.values(), one => one.asset)].map(([asset, all]) => fact('Still reserved',
-        (next !== null || debited.length > MOST_READ) && atLeast(), amount(sum(all.map(one => one.debitsPending)), asset))),
+      [...reserved].map(([asset, all]) =>
+        fact('Still reserved', next !== null && atLeast(), amount(sum(all.map(one => one.minor)), asset))),
       fact('Transactions', next !== null && atLeast(), count(transactions.length))),
     table('table.payments', [
       ['Transaction', 'name', one => [toOrder(ledger.name, one), kindTag(one)]],
       ['Description', 'text', one => textOf(titleOf(one) ? { metadata: one.metadata } : one)],
       ['Deadline', 'date', one => endOf(one) || 'No expiry'],
-      ['Original amount', 'number', total],
+      ['Reserved', 'number', total],
     ], transactions.slice(0, MOST_SHOWN)),
   ];
 }

@@ -6,10 +6,9 @@ import { ask, path, withQuery } from './api.js';
 import { assetsOf } from './assets.js';
 import { h, isAbort, put } from './dom.js';
 import { amount, dateAndTime, namesAsset, parseMoney, splitMoney } from './format.js';
-import { tagsOf } from './links.js';
 import { namesOf } from './lookup.js';
-import { foldSteps, titleOf } from './orders.js';
-import { sidesOf, total } from './payment.js';
+import { foldSteps, readHeadline, titleOf } from './orders.js';
+import { sidesOf } from './payment.js';
 
 const TYPING_MILLISECONDS = 150;
 const EACH = 5;
@@ -148,7 +147,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
   const transactions = async (filter, rest) => {
     /** @type {Api.TransactionList} */
     const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
-    const found = await paymentsOf(books, foldSteps(page.transactions));
+    const found = await paymentsOf(books, foldSteps(page.transactions), signal);
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
@@ -157,7 +156,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
     (asset, sum) => transactions({ asset, sum, postedAmounts: 'true' }, ['a total of ', amount(sum, asset)]),
     (asset, minor) =>
       transactions({ asset, minAmount: minor, maxAmount: minor, postedAmounts: 'true' }, ['a transfer of ', amount(minor, asset)]),
-    (asset, sum) => transactions({ asset, sum }),
+    (asset, sum) => transactions({ asset, sum, postedAmounts: 'false' }),
   ];
   /** @type {(typed: {number: string, currency: string}, searchFor: AmountSearch) => Promise<Found[]>} */
   const byAmount = async ({ number, currency }, searchFor) => {
@@ -185,16 +184,18 @@ function questionsOf({ ledger: books, rights }, text, signal) {
  * Each transaction with its date, and the two sides of its first transfer.
  * @param {Api.Ledger} ledger
  * @param {import('./orders.js').Order[]} transactions
+ * @param {AbortSignal} signal
  * @returns {Promise<Found[]>}
  */
-async function paymentsOf(ledger, transactions) {
+async function paymentsOf(ledger, transactions, signal) {
   const parties = transactions.map(one => sidesOf(one.transfers.slice(0, 1)));
-  const nameOf = await namesOf(ledger, parties.flat());
+  const [nameOf, ...headlines] =
+    await Promise.all([namesOf(ledger, parties.flat()), ...transactions.map(one => readHeadline(ledger.name, one, signal, true))]);
   return transactions.map((one, i) => {
     const title = titleOf(one, one.earlier.length > 0);
     const sides = parties[i].map((id, to) => [to ? ' → ' : ' · ', h('bdi', nameOf(id) ?? id)]);
     return {
-      href: path(ledger.name, 'transactions', one.id), name: h('bdi', title ?? one.id), tags: tagsOf(one), about: total(one),
+      href: path(ledger.name, 'transactions', one.id), name: h('bdi', title ?? one.id), tags: headlines[i].tags, about: headlines[i].amount,
       details: [dateAndTime(one.effectiveAt ?? one.timestamp), sides, title && ` · ${one.id}`],
     };
   });

@@ -48,6 +48,19 @@ type Query = Record<string, string | string[] | number | bigint | null | undefin
 /** A transfer with its asset. That of a new grant has the day of its expiry. */
 type Move = Api.Transfer & { asset: string; expiresAt?: string };
 
+/** All transactions of an order. Any payment counts as an order, with a single step. */
+interface OrderHistory {
+  /** The first transaction and those that replaced it, oldest first. */
+  steps: Api.Transaction[];
+  captures: Api.Transaction[];
+  /** Refunds and other reversals, with their own reversals. */
+  reversals: Api.Transaction[];
+  /** The replacements that *Correct* has posted. */
+  corrections: Api.Transaction[];
+  /** False if it has too many steps to read. */
+  isComplete: boolean;
+}
+
 /** The caller's permissions in a ledger. */
 interface Rights {
   readsAll: boolean;
@@ -91,7 +104,13 @@ interface Action {
   review(values: URLSearchParams): Review | Promise<Review>;
 }
 
-type Review = Omit<Deed, 'title' | 'to'> & { shown: Child; to?: string; recheck?: Recheck };
+type Review = Omit<Deed, 'title' | 'to'> & {
+  shown: Child;
+  to?: string;
+  recheck?: Recheck;
+  /** Asked when the user confirms. If it is false, the dialog sends nothing and shows a new review. */
+  isCurrent?: () => Promise<boolean>;
+};
 
 /** True for a refusal after which the dialog reviews its form again. */
 type Recheck = (refusal: { type?: string }) => boolean;

@@ -5,7 +5,7 @@ import { ask, path } from '../api.js';
 import { assetsOf } from '../assets.js';
 import { overdraftOf } from '../decline.js';
 import { beforeAndAfter } from '../dialog.js';
-import { choice, fact, field, h, put } from '../dom.js';
+import { choice, fact, field, h, InputError, put } from '../dom.js';
 import { readMoney } from '../format.js';
 import { debitNormalNotice, limitName, limitText } from '../limits.js';
 import { accountsOf } from '../lookup.js';
@@ -75,7 +75,7 @@ export async function newAccount(ledger) {
     async review(values) {
       const { id, name, asset, normalSide, overdraft = '0' } = Object.fromEntries(values);
       if ((await accountsOf(ledger, [id])).has(id)) {
-        throw new Error(`Account ‘${id}’ already exists. Choose another id.`);
+        throw new InputError(`Account ‘${id}’ already exists. Choose another id.`);
       }
 
       const given = fromChart(id)

@@ -1,22 +1,29 @@
 // @ts-check
-// Freezes and unfreezes an account, and voids the scheduled payments that it would make after the freeze.
+// Freezes and unfreezes an account, and voids the payments for which it has reserved money.
 
-import { path } from '../api.js';
+import { ask, path } from '../api.js';
 import { reservedOf } from '../decline.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { h, later } from '../dom.js';
 import { checkbox } from '../fields.js';
 import { counted } from '../format.js';
 import { chunks } from '../lookup.js';
-import { readScheduled, scheduledList, scheduledText } from '../scheduled.js';
+import { outgoingList, outgoingText, readOutgoing } from '../outgoing.js';
+import { unchanged } from './current.js';
 import { batch } from './preview.js';
 
-/** @import { Scheduled } from '../scheduled.js' */
+/** @import { Group, Outgoing } from '../outgoing.js' */
 
 const AT_ONCE = 500;
-const EFFECT = 'A frozen account cannot make new payments. It can still receive money. '
-  + 'Its pending transactions can still be captured, and scheduled ones wait until the freeze ends.';
-const IN_PART = 'The account’s page lists the payments that are still scheduled.';
+const EFFECT = 'A frozen account cannot make new payments, and its scheduled payments wait until the freeze ends. '
+  + 'It can still receive money, and its reservations can still be captured.';
+const IN_PART = 'The account’s page lists the payments that are still pending.';
+
+/** @type {Record<Group['noun'], string>} */
+const FATES = { 'scheduled payment': 'will wait until the freeze ends', reservation: 'can be captured despite the freeze' };
+
+/** @type {Recheck} */
+const recheck = refusal => refusal.type === 'urn:synod:problem:account-changed';
 
 /**
  * @param {string} ledger
@@ -25,21 +32,28 @@ const IN_PART = 'The account’s page lists the payments that are still schedule
  * @returns {Promise<Action>}
  */
 export async function freeze(ledger, account, mayVoid) {
-  const [title, scheduled] = [`Freeze ${account.id}`, await readScheduled(ledger, account)];
-  const { length } = scheduled.payments;
+  const [title, first] = [`Freeze ${account.id}`, await readOutgoing(ledger, account)];
   return {
     title,
-    fields: length === 0 ? undefined
-      : [h('p', EFFECT), warning(ledger, scheduled), mayVoid && checkbox(`Also void ${counted(length, 'scheduled payment')}`, 'void')],
-    review(values) {
-      const voids = values.has('void');
+    fields: first.groups.length === 0 ? undefined : [
+      h('p', EFFECT), warnings(ledger, first),
+      mayVoid && first.groups.map(({ noun, payments }) => checkbox(`Also void ${counted(payments.length, noun)}`, 'void', noun)),
+    ],
+    async review(values) {
+      const nouns = values.getAll('void');
+      const [change, outgoing] = await Promise.all([
+        changeStatus(ledger, account, 'frozen'), nouns.length > 0 ? readOutgoing(ledger, account) : first,
+      ]);
+      const chosen = outgoing.groups.filter(one => nouns.includes(one.noun));
+      const { length } = chosen.flatMap(one => one.payments);
       return {
-        label: voids ? `${title} and void ${counted(length, 'payment')}` : title, isGrave: voids,
-        writes: [changeStatus(ledger, account, 'frozen'), ...voids ? voidsOf(ledger, scheduled) : []],
+        label: length > 0 ? `${title} and void ${counted(length, 'payment')}` : title, isGrave: length > 0, recheck,
+        writes: [change.write, ...chosen.flatMap(one => voidsOf(ledger, one))],
         inPart: `The account is frozen, but some payments were not voided. ${IN_PART}`,
+        isCurrent: length > 0 ? areUnchanged(ledger, account, chosen) : undefined,
         shown: [
-          h('p', EFFECT), beforeAndAfter([['Status', account.status, 'frozen']]),
-          voids ? voided(ledger, scheduled) : warning(ledger, scheduled),
+          h('p', EFFECT), change.shown, chosen.map(one => voided(ledger, one)),
+          warnings(ledger, { ...outgoing, groups: outgoing.groups.filter(one => !chosen.includes(one)) }),
         ],
       };
     },
@@ -49,17 +63,22 @@ export async function freeze(ledger, account, mayVoid) {
 /** @type {(ledger: string, account: Api.Account) => Action} */
 export const unfreeze = (ledger, account) => ({
   title: `Unfreeze ${account.id}`,
-  review: () => ({
-    label: `Unfreeze ${account.id}`, writes: [changeStatus(ledger, account, 'open')],
-    shown: [
-      h('p', 'The account can pay again. Scheduled payments that fell due meanwhile post at once.'),
-      beforeAndAfter([['Status', account.status, 'open']]),
-    ],
-  }),
+  async review() {
+    const [{ write, shown }, { groups }] = await Promise.all([changeStatus(ledger, account, 'open'), readOutgoing(ledger, account)]);
+    const due = groups.map(one => ({ ...one, payments: one.payments.filter(({ postAt }) => postAt && Date.parse(postAt) <= Date.now()) }))
+      .filter(one => one.payments.length > 0);
+    return {
+      label: `Unfreeze ${account.id}`, writes: [write], recheck,
+      shown: [
+        h('p', 'The account can pay again.'), shown,
+        due.map(one => h('div.note.warning', h('strong', `${outgoingText(one)} will post at once`), outgoingList(ledger, one))),
+      ],
+    };
+  },
 });
 
 /**
- * The warning on a frozen account's page. It also has the payments that were scheduled while the freeze's dialog was open.
+ * The warnings on a frozen account's page.
  * @param {Page} page
  * @param {Api.Account} account
  */
@@ -70,39 +89,64 @@ export function stillPaying(page, account) {
   }
 
   if (!rights.readsAll) {
-    return h('p.quiet', 'Scheduled payments wait until the freeze ends. Your permissions do not let you list them.');
+    return h('p.quiet', 'Reservations of a frozen account can still be captured. Your permissions do not let you list them.');
   }
 
-  return later(readScheduled(ledger, account).then(scheduled => warning(ledger, scheduled,
-    rights.writes && scheduled.payments.length > 0
-    && h('p.actions', action(page, 'Void scheduled payments', () => voidAll(ledger, account, scheduled))))), '');
+  return later(readOutgoing(ledger, account).then(outgoing => warnings(ledger, outgoing, ({ noun }) =>
+    rights.writes && h('p.actions', action(page, `Void ${noun}s`, () => voidAll(ledger, account, noun))))), '');
 }
 
-/** @type {(ledger: string, account: Api.Account, scheduled: Scheduled) => Action} */
-const voidAll = (ledger, { id }, scheduled) => ({
-  title: `Void the scheduled payments of ${id}`,
-  review: () => ({
-    label: `Void ${counted(scheduled.payments.length, 'payment')}`, isGrave: true, writes: voidsOf(ledger, scheduled), goesOn: true,
-    inPart: `The ledger refused these voids. ${IN_PART}`, shown: voided(ledger, scheduled),
-  }),
+/** @type {(ledger: string, account: Api.Account, noun: Group['noun']) => Action} */
+const voidAll = (ledger, account, noun) => ({
+  title: `Void the ${noun}s of ${account.id}`,
+  async review() {
+    const { groups, gap } = await readOutgoing(ledger, account);
+    const group = groups.find(one => one.noun === noun);
+    if (!group) {
+      throw Object.assign(new Error(gap ?? `The account has no ${noun}s any more.`), { title: 'Nothing to void' });
+    }
+
+    return {
+      label: `Void ${counted(group.payments.length, 'payment')}`, isGrave: true, writes: voidsOf(ledger, group), goesOn: true,
+      inPart: `The ledger refused these voids. ${IN_PART}`, isCurrent: areUnchanged(ledger, account, [group]), shown: voided(ledger, group),
+    };
+  },
 });
 
-/** @type {(ledger: string, account: Api.Account, status: string) => Write} */
-const changeStatus = (ledger, { id, revision }, status) =>
-  ({ method: 'PATCH', address: path(ledger, 'accounts', id), body: { status, revision } });
+/**
+ * The revision is read for the review, so that only a change after the review refuses it. It keeps a late retry from undoing that change.
+ * @param {string} ledger
+ * @param {Api.Account} account
+ * @param {string} status
+ */
+async function changeStatus(ledger, { id }, status) {
+  const address = path(ledger, 'accounts', id);
+  /** @type {Api.Account} */
+  const { status: before, revision } = await ask(address);
+  return { write: { method: 'PATCH', address, body: { status, revision } }, shown: beforeAndAfter([['Status', before, status]]) };
+}
 
-/** @type {(ledger: string, scheduled: Scheduled) => Write[]} */
+/** @type {(ledger: string, account: Api.Account, chosen: Group[]) => () => Promise<boolean>} */
+function areUnchanged(ledger, account, chosen) {
+  /** @param {Group[]} groups */
+  const factsOf = groups => groups.filter(one => chosen.some(({ noun }) => noun === one.noun))
+    .flatMap(one => one.payments).map(one => `${one.id} ${one.pays}`);
+  return unchanged(factsOf(chosen), async () => factsOf((await readOutgoing(ledger, account)).groups));
+}
+
+/** @type {(ledger: string, group: Group) => Write[]} */
 const voidsOf = (ledger, { payments }) =>
   chunks(payments.map(one => ({ void: { transaction: one.id } })), AT_ONCE).map(some => batch(ledger, some, false));
 
-/** @type {(ledger: string, scheduled: Scheduled, more?: Child) => Child} */
-const warning = (ledger, scheduled, more) => (scheduled.payments.length > 0 || scheduled.gap !== null) && h('div.note.warning',
-  h('strong', scheduled.payments.length > 0 ? `${scheduledText(scheduled)} will wait until the freeze ends`
-    : 'Scheduled payments may be waiting until the freeze ends'),
-  scheduledList(ledger, scheduled), more);
+/** @type {(ledger: string, outgoing: Outgoing, actionsOf?: (group: Group) => Child) => Child} */
+const warnings = (ledger, { groups, gap }, actionsOf) => [
+  groups.map(one =>
+    h('div.note.warning', h('strong', `${outgoingText(one)} ${FATES[one.noun]}`), outgoingList(ledger, one), actionsOf?.(one))),
+  gap !== null && h('div.note.warning', h('strong', 'Reservations may be captured despite the freeze'), h('p', gap)),
+];
 
-/** @type {(ledger: string, scheduled: Scheduled) => Child} */
-const voided = (ledger, scheduled) => [
-  h('p', 'This voids ', h('strong', scheduledText(scheduled)), ', each with all its transfers. You cannot undo that.'),
-  scheduledList(ledger, scheduled),
+/** @type {(ledger: string, group: Group) => Child} */
+const voided = (ledger, group) => [
+  h('p', 'This voids ', h('strong', outgoingText(group)), ', each with all its transfers. You cannot undo that.'),
+  outgoingList(ledger, group),
 ];

@@ -8,6 +8,7 @@ import { amount, dateAndTime, dayAfter, moneyText, period, today } from '../form
 import { isExpired } from '../grants.js';
 import { sum } from '../payment.js';
 import { table } from '../table.js';
+import { unchanged } from './current.js';
 
 /** @type {(page: Page, grant: Api.ListedGrant) => Child} */
 export const grantActions = (page, grant) => !isExpired(grant) && h('div.actions',
@@ -43,6 +44,7 @@ const endGrant = (ledger, grant) => ({
     const all = await affected(ledger, grant);
     return {
       label: `End ${moneyText(sum(all.map(one => one.left)), grant.asset)}`, isGrave: true, writes: [change(ledger, grant, 'now')],
+      isCurrent: unchanged(all, () => affected(ledger, grant)),
       shown: [
         comparison(grant, all, 'now'),
         h('p', 'The amount left returns to the giver, and pending transactions keep what they reserved. You cannot undo this.'),

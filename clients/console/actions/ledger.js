@@ -2,7 +2,7 @@
 // Creates a ledger.
 
 import { path } from '../api.js';
-import { choice, fact, field, h } from '../dom.js';
+import { choice, fact, field, h, InputError } from '../dom.js';
 import { findLedger } from '../listing.js';
 
 /** @returns {Action} */
@@ -18,7 +18,7 @@ export function newLedger() {
     async review(values) {
       const { name, timeZone } = Object.fromEntries(values);
       if (await findLedger(name)) {
-        throw new Error(`The name ‘${name}’ is taken. Choose another.`);
+        throw new InputError(`The name ‘${name}’ is taken. Choose another.`);
       }
 
       return {

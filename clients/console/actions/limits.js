@@ -1,12 +1,13 @@
 // @ts-check
 // Actions on an account's debit limits: their terms, and their present period.
 
-import { path } from '../api.js';
+import { ask, path } from '../api.js';
 import { beforeAndAfter } from '../dialog.js';
-import { choice, field, h } from '../dom.js';
+import { choice, field, h, InputError } from '../dom.js';
 import { checkbox } from '../fields.js';
 import { amount, readMoney, time, typed, unit } from '../format.js';
 import { debitNormalNotice, extraOf, limitName, limitText, PERIODS, roomOf, WEEKDAYS } from '../limits.js';
+import { unchanged } from './current.js';
 
 /** @typedef {{per: string, old?: Api.DebitLimit, wanted?: Api.LimitTerms}} Change */
 
@@ -32,7 +33,7 @@ export function editLimits(ledger, account) {
     review(values) {
       const changes = PERIODS.map(per => ({ per, old: oldOf(per), wanted: readLimit(values, per, asset, oldOf(per)) }));
       if (!changes.some(isChanged)) {
-        throw new Error('No limit has changed. Edit one, or cancel.');
+        throw new InputError('No limit has changed. Edit one, or cancel.');
       }
 
       // The request replaces all limits, so the revision protects the changes of others. The review shows each removal, and that
@@ -79,7 +80,7 @@ function readLimit(values, per, asset, old) {
   }
 
   if (!old && (startDay || warnAtPercent)) {
-    throw new Error(`Enter the amount of the ${limitName(per).toLowerCase()}.`);
+    throw new InputError(`Enter the amount of the ${limitName(per).toLowerCase()}.`);
   }
 
   return undefined;
@@ -119,39 +120,70 @@ function effectsOf({ per, old, wanted }, asset) {
  * Gives a limit an extra amount until its reset, or sets its used amount to 0.
  * @param {string} ledger
  * @param {Api.Account} account
- * @param {Api.DebitLimit} limit
- * @returns {Action}
+ * @param {string} per
+ * @returns {Promise<Action>}
  */
-export const adjustPeriod = (ledger, { id, asset, revision }, limit) => ({
-  title: `Adjust this ${limit.per} for ${id}`,
-  fields: [
-    h('p', `The ${limitName(limit.per).toLowerCase()} of `, amount(limit.amount, asset), ' resets at ', time(limit.resetsAt),
-      '. These changes end then.'),
-    field(`Extra amount in ${unit(asset)}`,
-      { name: 'extra', value: extraOf(limit) > 0n ? typed(extraOf(limit), asset) : null, inputmode: 'decimal' }),
-    checkbox('Reset the used amount to 0', 'reset'),
-  ],
-  review(values) {
-    const extra = readMoney(values.get('extra') ?? '0', asset);
-    const reset = values.has('reset');
-    if (extra === extraOf(limit) && !reset) {
-      throw new Error('Nothing has changed. Enter another extra amount, or reset the used amount.');
-    }
+export async function adjustPeriod(ledger, { id, asset }, per) {
+  const { limit: first } = await readPeriod(ledger, id, per);
+  return {
+    title: `Adjust this ${per} for ${id}`,
+    fields: [
+      h('p', `The ${limitName(per).toLowerCase()} of `, amount(first.amount, asset), ' resets at ', time(first.resetsAt),
+        '. These changes end then.'),
+      field(`Extra amount in ${unit(asset)}`,
+        { name: 'extra', value: extraOf(first) > 0n ? typed(extraOf(first), asset) : null, inputmode: 'decimal' }),
+      checkbox('Reset the used amount to 0', 'reset'),
+    ],
+    async review(values) {
+      const [extra, reset] = [readMoney(values.get('extra') ?? '0', asset), values.has('reset')];
+      const { limit, others, revision } = await readPeriod(ledger, id, per);
+      if (extra === extraOf(limit) && (!reset || limit.used === '0')) {
+        throw new InputError(reset ? 'Nothing has changed: the used amount is 0 already.'
+          : 'Nothing has changed. Enter another extra amount, or reset the used amount.');
+      }
 
-    // With the revision and the period as read, a repeat or a colleague's second reset cannot forgive later spending.
-    const thisPeriod = { per: limit.per, resetsAt: limit.resetsAt, extra: String(extra), reset };
-    const after = { ...limit, extra: String(extra), used: reset ? '0' : limit.used };
-    return {
-      label: `Adjust this ${limit.per}`,
-      writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { thisPeriod, revision } }],
-      shown: [
-        reset && h('p', 'Transactions that are pending now give nothing back to this limit if they are voided.'),
-        beforeAndAfter([
-          ['Extra', amount(extraOf(limit), asset), amount(extra, asset)],
-          ['Used', amount(limit.used, asset), amount(after.used, asset)],
-          ['Left', amount(roomOf(limit), asset), amount(roomOf(after), asset)],
-        ]),
-      ],
-    };
-  },
-});
+      // With the revision and the period as read, a repeat or a colleague's second reset cannot forgive later spending.
+      const thisPeriod = { per, resetsAt: limit.resetsAt, extra: String(extra), reset };
+      const after = { ...limit, extra: String(extra), used: reset ? '0' : limit.used };
+
+      // Spending changes what a reset forgives, but not what an extra amount gives.
+      /** @param {{limit: Api.DebitLimit, revision?: number}} now */
+      const factsOf = now => [now.revision, now.limit.resetsAt, reset && now.limit.used];
+      return {
+        label: `Adjust this ${per}`,
+        writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { thisPeriod, revision } }],
+        isCurrent: unchanged(factsOf({ limit, revision }), async () => factsOf(await readPeriod(ledger, id, per))),
+        recheck: refusal => refusal.type === 'urn:synod:problem:account-changed',
+        shown: [
+          limit.resetsAt !== first.resetsAt && h('p', `A new ${per} has begun. These changes end at `, time(limit.resetsAt), '.'),
+          reset && h('p', 'Transactions that are pending now give nothing back to this limit if they are voided.'),
+          beforeAndAfter([
+            ['Extra', amount(extraOf(limit), asset), amount(extra, asset)],
+            ['Used', amount(limit.used, asset), amount(after.used, asset)],
+            ['Left', amount(roomOf(limit), asset), amount(roomOf(after), asset)],
+          ]),
+          others.filter(other => roomOf(other) < roomOf(after)).map(other => h('div.note.warning',
+            h('strong', `The ${limitName(other.per).toLowerCase()} leaves only `, amount(roomOf(other), asset)),
+            h('p', 'Adjust that limit too, if the account is to pay more.'))),
+        ],
+      };
+    },
+  };
+}
+
+/**
+ * One limit of an account as it is now, and the account's other limits.
+ * @param {string} ledger
+ * @param {string} id
+ * @param {string} per
+ */
+async function readPeriod(ledger, id, per) {
+  /** @type {Api.Account} */
+  const { debitLimits, revision } = await ask(path(ledger, 'accounts', id));
+  const limit = debitLimits?.find(one => one.per === per);
+  if (!limit) {
+    throw Object.assign(new Error('Nothing was changed. Reload the page.'), { title: `The ${limitName(per).toLowerCase()} was removed` });
+  }
+
+  return { limit, others: debitLimits?.filter(one => one !== limit) ?? [], revision };
+}

@@ -3,7 +3,7 @@
 
 import { path } from '../api.js';
 import { beforeAndAfter } from '../dialog.js';
-import { field, h } from '../dom.js';
+import { field, h, InputError } from '../dom.js';
 import { rows } from '../fields.js';
 import { counted } from '../format.js';
 
@@ -27,12 +27,12 @@ export function mark(ledger, { id, metadata, revision }) {
         .filter(pair => pair.some(Boolean));
       const [before, after] = [new Map(pairs), new Map(edited.map(([key, value]) => [key, value]))];
       if (after.size < edited.length || after.has('')) {
-        throw new Error('Give each value a unique key.');
+        throw new InputError('Give each value a unique key.');
       }
 
       const keys = [...new Set([...before.keys(), ...after.keys()])].filter(key => before.get(key) !== after.get(key));
       if (keys.length === 0) {
-        throw new Error('You have not changed anything.');
+        throw new InputError('You have not changed anything.');
       }
 
       const body = { metadata: Object.fromEntries(keys.map(key => [key, after.get(key) ?? null])), revision };

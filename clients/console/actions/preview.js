@@ -4,10 +4,10 @@
 import { path, Problem, send } from '../api.js';
 import { fact, h } from '../dom.js';
 import { amount, figure, moneyText, period } from '../format.js';
-import { detailOf } from '../limits.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
 import { lapsesOf, netDebits, paidBy, sidesOf } from '../payment.js';
+import { detailOf } from '../refusals.js';
 import { table } from '../table.js';
 
 /**
@@ -56,6 +56,19 @@ export async function reviewOf(ledger, label, item, expected) {
     label, writes: [write], to: path(ledger, 'transactions', expected.id), expected: [expected],
     shown: [summary(expected), await balances(ledger, posted, results)],
   };
+}
+
+/**
+ * The frozen accounts whose balance these transfers lower.
+ * @param {string} ledger
+ * @param {Move[]} moves
+ */
+export async function frozenPayers(ledger, moves) {
+  const accounts = await accountsOf(ledger, sidesOf(moves));
+  return netDebits(moves).filter(({ account, net }) => {
+    const { status, normalSide } = accounts.get(account) ?? {};
+    return status === 'frozen' && (normalSide === 'credit' ? net > 0n : net < 0n);
+  }).map(one => one.account);
 }
 
 /** @param {string} id On a phone, it wraps after a colon and not within a number. */

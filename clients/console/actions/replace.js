@@ -2,11 +2,13 @@
 // Changes a reservation's amounts and its end, by a successor with the same reference, metadata and bounds.
 
 import { path, Problem } from '../api.js';
-import { field, h, put } from '../dom.js';
+import { field, h, InputError } from '../dom.js';
 import { dateAndTime, moneyText, readMoney, typed } from '../format.js';
 import { movesOf, payersOf, reversed, sum, totalText } from '../payment.js';
+import { currentFields } from './current.js';
 import { balances, batch, preview, summary } from './preview.js';
-import { stillReserved } from './settle.js';
+import { capturedMeanwhile, stillReserved } from './settle.js';
+import { totalField } from './shares.js';
 
 const DAY = 86_400_000;
 
@@ -18,30 +20,17 @@ const DAY = 86_400_000;
  */
 export async function replace(ledger, reservation, id) {
   const [{ id: replaces, reference, bounds, postAt }, metadata] = [reservation, reservation.metadata ?? {}];
-  const [inputs, verb] = [h('div.stack'), postAt ? 'posts' : 'expires'];
-  let left = await stillReserved(ledger, reservation);
-  let amounts = showAmounts(inputs, reservation, left);
-
-  const differs = (/** @type {Move[]} */ now) => now.some((one, i) => one.amount !== left[i].amount);
-
-  async function requireUnchanged() {
-    const now = await stillReserved(ledger, reservation);
-    if (differs(now)) {
-      const detail = `Only ${totalText(now)} of ${totalText(left)} is still reserved. Nothing was changed. Check the amounts above.`;
-      [left, amounts] = [now, showAmounts(inputs, reservation, now)];
-      throw new Problem(422, { title: 'A part was captured meanwhile', detail });
-    }
-  }
+  const verb = postAt ? 'posts' : 'expires';
+  const amounts = await currentFields(() => stillReserved(ledger, reservation), left => amountsOf(reservation, left), capturedMeanwhile);
 
   /** @type {Recheck} */
   const recheck = refusal => refusal.type === 'urn:synod:problem:remaining-changed';
 
   /** @type {(values: URLSearchParams, isLastTry?: boolean) => Promise<Review>} */
   async function review(values, isLastTry = false) {
-    await requireUnchanged();
-    const { transfers, total, moves: typedMoves } = amounts.read(values);
+    const { facts: left, typed: { transfers, total, moves: typedMoves }, isCurrent } = await amounts.read(values);
     if (transfers.length === 0 || total === '0') {
-      throw new Error('Enter an amount above zero, or void the transaction.');
+      throw new InputError('Enter an amount above zero, or void the transaction.');
     }
 
     const { end, pending } = termsOf(reservation, Number(values.get('days')));
@@ -55,7 +44,7 @@ export async function replace(ledger, reservation, id) {
     const moves = typedMoves ?? movesOf({ ...reservation, transfers: results[0].transfers ?? [] });
     const successor = { id, moves, reference, metadata, pending };
     return {
-      label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id), recheck,
+      label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id), recheck, isCurrent,
       expected: [successor, { id: replaces, moves: left, isVoided: true, replacedBy: id }],
       shown: [
         h('p', `A pending transaction with a new id replaces ${replaces}. `,
@@ -66,7 +55,7 @@ export async function replace(ledger, reservation, id) {
   }
 
   const days = field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 });
-  return { title: `Change ${reference || replaces}`, fields: [inputs, days], review };
+  return { title: `Change ${reference || replaces}`, fields: [amounts.fields, days], review };
 }
 
 /**
@@ -80,18 +69,13 @@ function termsOf({ postAt, expiresAt }, days) {
   return { end, pending: postAt ? { postAt: end } : { timeout } };
 }
 
-/**
- * @param {HTMLElement} place
- * @param {Api.Transaction} reservation
- * @param {Move[]} left
- */
-function showAmounts(place, reservation, left) {
+/** @type {(reservation: Api.Transaction, left: Move[]) => Amounts} */
+function amountsOf(reservation, left) {
   const amounts = reservation.total ? byTotal(left) : byTransfer(left);
   const captured = [...movesOf(reservation), ...reversed(left)];
-  put(place, payersOf(captured).length > 0
-    && h('p', h('strong', totalText(captured)), ' is captured and stays posted. Enter only the amount to reserve beyond that.'),
-  amounts.fields);
-  return amounts;
+  const note = payersOf(captured).length > 0
+    && h('p', h('strong', totalText(captured)), ' is captured and stays posted. Enter only the amount to reserve beyond that.');
+  return { ...amounts, fields: [note, amounts.fields] };
 }
 
 /**
@@ -100,14 +84,18 @@ function showAmounts(place, reservation, left) {
  */
 
 /** @type {(left: Move[]) => Amounts} */
-const byTransfer = left => ({
-  fields: left.map((one, i) => amountField(`From ${one.debit} to ${one.credit}`, `amount${i}`, BigInt(one.amount), one.asset)),
-  read(values) {
-    const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
-      .filter(one => one.amount !== '0');
-    return { moves, transfers: moves.map(({ debit, credit, amount }) => ({ debit, credit, amount })) };
-  },
-});
+function byTransfer(left) {
+  const each = h('div.stack',
+    left.map((one, i) => amountField(`From ${one.debit} to ${one.credit}`, `amount${i}`, BigInt(one.amount), one.asset)));
+  return {
+    fields: [totalField(left, [...each.querySelectorAll('input')], each), each],
+    read(values) {
+      const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
+        .filter(one => one.amount !== '0');
+      return { moves, transfers: moves.map(({ debit, credit, amount }) => ({ debit, credit, amount })) };
+    },
+  };
+}
 
 /** @type {(left: Move[]) => Amounts} An application can post by total only if the successor has one too. */
 const byTotal = left => ({
@@ -123,4 +111,4 @@ const amountField = (label, name, minor, asset) =>
 
 /** @param {unknown} error */
 const explainApart = error => Promise.reject(error instanceof Problem && error.is('formulas-apart')
-  ? new Error('A total with accounts on several shards cannot be changed. Capture or void the transaction.') : error);
+  ? new InputError('A total with accounts on several shards cannot be changed. Capture or void the transaction.') : error);

@@ -1,8 +1,9 @@
 // @ts-check
 // The words for reversing each kind of transaction. The request is always the same, but only some reversals pay the customer.
 
+import { isUndoing } from '../figures.js';
 import { isRefund } from '../links.js';
-import { isGrant, USUAL_GIVERS } from '../payment.js';
+import { CREDIT_ENDING, isGrant, USUAL_GIVERS } from '../payment.js';
 
 /**
  * @typedef {object} Wording
@@ -21,14 +22,21 @@ const OF = {
   entry: { button: 'Reverse', verb: 'Reverse', confirm: amount => `Reverse ${amount}`, loses: 'is debited' },
 };
 
-/** @param {Api.Transaction[]} lineage A transaction, then the one that it reverses or captures, and so on. */
-export function wordingOf(lineage) {
-  const first = lineage[lineage.length - 1];
-  const isCredit = isGrant(first) || first.transfers.every(one => USUAL_GIVERS.includes(one.debit));
-  const ofFirst = first.metadata?.['year-end'] === 'true' ? OF.entry : isCredit ? OF.credit : OF.payment;
-  if (lineage.filter(one => one.reverses).length % 2 === 0) {
+/** @type {(history: OrderHistory, shown: Api.Transaction) => Wording} */
+export function wordingOf(history, shown) {
+  const ofFirst = wordingOfFirst(history.steps[0]);
+  if (!isUndoing(history, shown)) {
     return ofFirst;
   }
 
-  return ofFirst === OF.payment && isRefund(lineage[0].id) ? OF.refund : OF.reversal;
+  return ofFirst === OF.payment && isRefund(shown.id) ? OF.refund : OF.reversal;
+}
+
+/** @param {OrderHistory} history False for credit and for a year-end entry, which charge no customer. */
+export const isPayment = ({ steps }) => wordingOfFirst(steps[0]) === OF.payment;
+
+/** @param {Api.Transaction} first */
+function wordingOfFirst(first) {
+  const isCredit = isGrant(first) || first.id.endsWith(CREDIT_ENDING) || first.transfers.every(one => USUAL_GIVERS.includes(one.debit));
+  return first.metadata?.['year-end'] === 'true' ? OF.entry : isCredit ? OF.credit : OF.payment;
 }

@@ -1,7 +1,7 @@
 // @ts-check
-// The amounts of a refund or a capture: one for the payer, which is spread over the transfers, and one for each transfer.
+// The amounts of a payment's parts: one for the payer, which is spread over the transfers, and one for each transfer.
 
-import { field, h } from '../dom.js';
+import { field, h, InputError } from '../dom.js';
 import { moneyText, parseMoney, readMoney, typed } from '../format.js';
 import { paidBy, payersOf, totalText } from '../payment.js';
 
@@ -13,7 +13,7 @@ import { paidBy, payersOf, totalText } from '../payment.js';
  * @param {(move: Move) => string} describe
  */
 export function shares(original, left, title, describe) {
-  const payers = payersOf(original).filter((one, _, [first]) => one.asset === first.asset);
+  const payers = mainPayers(original);
   const [{ asset }, most] = [payers[0] ?? left[0], paidBy(payers, left)];
   const whole = amountField(`${title} ${payers.length === 1 ? payers[0].account : 'the payers'}`, 'whole', most, asset);
   const each = left.map((one, i) => amountField(describe(one), `amount${i}`, BigInt(one.amount), one.asset));
@@ -36,13 +36,42 @@ export function shares(original, left, title, describe) {
     read(values) {
       const wanted = values.get('whole');
       if (wanted !== null && readMoney(wanted, asset) > most) {
-        throw new Error(`Only ${moneyText(most, asset)} is left.`);
+        throw new InputError(`Only ${moneyText(most, asset)} is left.`);
       }
 
       return partsOf(left, values);
     },
   };
 }
+
+/**
+ * A field for a new total, which scales the amounts of several transfers, so that a fee keeps its share. Only those amounts are sent.
+ * @param {Move[]} moves
+ * @param {HTMLInputElement[]} inputs The amount of each.
+ * @param {HTMLElement} place It holds the inputs. Any edit there empties the total, which then no longer applies.
+ */
+export function totalField(moves, inputs, place) {
+  const payers = mainPayers(moves);
+  if (moves.filter(one => one.amount !== '0').length < 2 || payers.length === 0) {
+    return null;
+  }
+
+  const [{ asset }, before] = [payers[0], paidBy(payers, moves)];
+  const label = field(`Total from ${payers.length === 1 ? payers[0].account : 'the payers'} (scales all transfers)`,
+    { value: typed(before, asset), inputmode: 'decimal', autofocus: true });
+  const input = /** @type {HTMLInputElement} */ (label.lastChild);
+  input.addEventListener('input', () => {
+    const wanted = parseMoney(input.value, asset);
+    const parts = wanted !== null && inProportion(moves, payers.map(one => one.account), wanted, before);
+    inputs.forEach((each, i) => each.value = parts ? typed(parts[i], moves[i].asset) : '');
+  });
+  place.addEventListener('input', () => input.value = '');
+  place.addEventListener('click', event => event.target instanceof HTMLButtonElement && (input.value = ''));
+  return label;
+}
+
+/** @param {Move[]} moves The payers of the first asset. */
+const mainPayers = moves => payersOf(moves).filter((one, _, [first]) => one.asset === first.asset);
 
 /**
  * Scales the transfers by `wanted / most`. It rounds the running sum of each debited account, and one of all payers, so that the parts of
@@ -79,7 +108,7 @@ function partsOf(left, values) {
   const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
   const exceeded = left.find((one, i) => BigInt(parts[i].amount) > BigInt(one.amount));
   if (exceeded || parts.every(one => one.amount === '0')) {
-    throw new Error(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');
+    throw new InputError(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');
   }
 
   return parts;

@@ -12,7 +12,7 @@ import { allTransactions, chunks } from '../lookup.js';
 import { reversed } from '../payment.js';
 import { passing } from './past-limits.js';
 import { balances, batch, resultsOf, unlessApart } from './preview.js';
-import { unrefunded } from './settle.js';
+import { unrefunded } from './refundable.js';
 
 const MOST = 10_000;
 const AT_ONCE = 500;

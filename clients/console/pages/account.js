@@ -3,7 +3,8 @@
 
 import { verifyStatement } from '../../verify/verify.js';
 import { editName } from '../actions/account.js';
-import { giveCredit, newTransaction } from '../actions/book.js';
+import { newTransaction } from '../actions/book.js';
+import { giveCredit } from '../actions/credit.js';
 import { freeze, stillPaying, unfreeze } from '../actions/freeze.js';
 import { grantActions } from '../actions/grant.js';
 import { adjustPeriod, editLimits } from '../actions/limits.js';
@@ -74,7 +75,7 @@ function head(page, shown) {
       metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
     h('p.actions',
       rights.writes && status !== 'closed' && [
-        normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(ledger, shown, made), 'button.primary'),
+        normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(page.ledger, shown, made), 'button.primary'),
         action(page, 'New transaction', made => newTransaction(ledger, shown, made), normalSide === 'credit' ? 'button' : 'button.primary'),
       ],
       rights.manages && status !== 'closed' && [
@@ -111,7 +112,7 @@ function limits(page, shown) {
   ];
   if (page.rights.manages && status !== 'closed') {
     columns.push(['This period', 'number controls',
-      one => action(page, 'Adjust', () => adjustPeriod(page.ledger.name, shown, one), 'button.small')]);
+      one => action(page, 'Adjust', () => adjustPeriod(page.ledger.name, shown, one.per), 'button.small')]);
   }
 
   return h('section', h('h2', 'Debit limits'), debitNormalNotice(shown), table('table.stacked', columns, debitLimits),

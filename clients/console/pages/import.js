@@ -7,9 +7,9 @@ import { bankFileZone, previewOf, questions, refusals, settings, warning } from 
 import { choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { dateField } from '../fields.js';
 import { amount, count, counted, date, today } from '../format.js';
-import { detailOf } from '../limits.js';
 import { toAccount } from '../links.js';
 import { textOf } from '../payment.js';
+import { detailOf } from '../refusals.js';
 import { list, slices } from '../table.js';
 
 // A transaction with all its metadata has some 5 KiB, and a request at most 16 MiB.

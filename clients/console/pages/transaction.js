@@ -3,24 +3,28 @@
 
 import { hex } from '../../verify/proof.js';
 import { Kind, verifyReceipt } from '../../verify/verify.js';
-import { correct } from '../actions/book.js';
+import { correct } from '../actions/correct.js';
 import { mark } from '../actions/mark.js';
+import { reverse } from '../actions/refund.js';
+import { readRefundables } from '../actions/refundable.js';
 import { replace } from '../actions/replace.js';
-import { wordingOf } from '../actions/reversals.js';
-import { capture, captureVerb, release, reverse } from '../actions/settle.js';
+import { isPayment, wordingOf } from '../actions/reversals.js';
+import { capture, captureVerb, release } from '../actions/settle.js';
 import { undoImport } from '../actions/undo.js';
 import { ask, askText, path, withQuery } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
-import { fact, h, later, put, saving } from '../dom.js';
+import { fact, failure, h, isAbort, later, put, saving } from '../dom.js';
+import { correctionOf, figuresOf, hasRest, headlineOf, lineageOf, movesMoney, restOf, scopeOf } from '../figures.js';
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
 import { grantChanges, keepsGrants } from '../grants.js';
-import { kindTag, named, reversalOf, statusOf, toAccount, toTransaction } from '../links.js';
-import { allTransactions, namesOf, transactionsOf } from '../lookup.js';
-import { titleOf, wasReserved } from '../orders.js';
-import { isLapse, movesOf, sidesOf, total } from '../payment.js';
+import { readHistory, readTransaction } from '../history.js';
+import { isCorrecting, kindTag, named, reversalOf, toAccount, toTransaction } from '../links.js';
+import { namesOf } from '../lookup.js';
+import { titleOf } from '../orders.js';
+import { refundedText, sidesOf, totalText } from '../payment.js';
 import { table } from '../table.js';
-import { lineageOf, orderOf, timeline } from '../timeline.js';
+import { timeline } from '../timeline.js';
 import { Alarm, proofPath, prove } from '../trust.js';
 import { contradiction, deviation, provenance, verified, verifying, witnessedBy } from '../verdict.js';
 import { way } from '../way.js';
@@ -34,29 +38,32 @@ export function transaction(page) {
   const { ledger: { name: ledger }, id, done } = page;
   const [heading, head, said] = [h('h1', id), h('div'), h('div')];
 
-  /** @param {Api.Transaction} shown */
+  /**
+   * Returns the order's history, or null if that cannot be read. The transaction itself is then still shown and verified.
+   * @param {Api.Transaction} shown
+   */
   async function show(shown) {
-    const buttons = page.rights.writes && await actions(page, shown);
-    put(head,
-      h('div.titled', h('p.big', total(shown), kindTag(shown), h('span.tag', statusOf(shown))), buttons),
-      later(orderOf(page, shown).then(async order => [placeInOrder(shown, order), await timeline(page, shown, order)])));
-    put(said, await details(page, shown));
-  }
-
-  /** @type {(shown: Api.Transaction, order: Api.Transaction[]) => Child} Titles the page, and leads from a replaced step to the newest. */
-  function placeInOrder(shown, order) {
-    const title = order.some(one => one.id === id) && titleOf(shown, order.length > 1);
+    const problem = h('div');
+    /** @param {Error} error */
+    const report = error => isAbort(error) ? Promise.reject(error) : (put(problem, failure(error, 'The order could not be read')), null);
+    const history = await readHistory(ledger, shown, page.signal).catch(report);
+    const buttons = page.rights.writes && await actions(page, shown, history).catch(report);
+    const title = history && scopeOf(history, shown) === history && titleOf(shown, history.steps.length > 1);
+    const { amount: sum, status } = headlineOf(history, shown);
     put(heading, title ? named(h('bdi', title), id) : id);
-    return shown.resolution?.replacedBy && h('p', 'This step of the order was replaced. ',
-      h('a', { href: path(ledger, 'transactions', order[order.length - 1].id) }, 'Go to the newest step'), '.');
+    put(head, h('div.titled', h('p.big', sum, kindTag(shown), h('span.tag', status)), buttons), problem,
+      history && [toNewest(ledger, shown, history), figures(history), later(timeline(page, shown, history))]);
+    put(said, await details(page, shown, history));
+    return history;
   }
 
-  /** @param {Api.Transaction} first */
-  async function verify(first) {
+  /**
+   * @param {Api.Transaction} first
+   * @param {OrderHistory | null} firstHistory
+   */
+  async function verify(first, firstHistory) {
     const own = await compared(page, first);
-    if (own.shown !== first) {
-      await show(own.shown);
-    }
+    const history = own.shown === first ? firstHistory : await show(own.shown);
 
     // A correction, or a refund of captures, has made several transactions.
     const made = await Promise.all((done?.expected ?? []).map(async expected =>
@@ -68,20 +75,61 @@ export function transaction(page) {
       return lie ? contradiction('transaction', lie.differences) : deviation(unasked);
     }
 
+    const overtaken = history && overtakenVoid(history, own.shown, done);
     const verdict = verified('Verified in this browser', 'The ledger signed the details below',
-      made.length > 0 && ', exactly as you confirmed them', '. ', provenance(ledger, own.keys));
+      made.length > 0 && history && !overtaken && ', exactly as you confirmed them', '. ', provenance(ledger, own.keys));
     verdict.append(h('details', h('summary', 'Show the proof'), receipt(ledger, own.shown, own.latest, own.file)));
-    return verdict;
+    return [overtaken, verdict];
   }
 
-  return [heading, later(readTransaction(page).then(async shown => {
-    await show(shown);
-    return h('div.payment', head, verifying(() => verify(shown)), said);
+  return [heading, later(readShown(page).then(async shown => {
+    const history = await show(shown);
+    return h('div.payment', head, verifying(() => verify(shown, history)), said);
   }))];
 }
 
-/** @type {(page: Page) => Promise<Api.Transaction>} */
-const readTransaction = ({ ledger, id, signal }) => ask(path(ledger.name, 'transactions', id), signal);
+/** @param {Page} page */
+const readShown = ({ ledger, id, signal }) => readTransaction(ledger.name, id, signal);
+
+/** @type {(ledger: string, shown: Api.Transaction, history: OrderHistory) => Child} Leads on from a replaced or corrected transaction. */
+function toNewest(ledger, shown, history) {
+  /** @type {(text: string, newest: Api.Transaction, link: string) => Child} */
+  const note = (text, { id }, link) => h('p', text, h('a', { href: path(ledger, 'transactions', id) }, link), '.');
+  if (shown.resolution?.replacedBy) {
+    return note('This step of the order was replaced. ', history.steps[history.steps.length - 1], 'Go to the newest step');
+  }
+
+  const newest = correctionOf(history, shown)
+    && history.corrections.findLast(one => lineageOf(history, one).some(({ id }) => id === shown.id));
+  return newest && note('This transaction was corrected. ', newest, 'Go to the newest correction');
+}
+
+/** @param {OrderHistory} history A payment of a single transaction needs no sums. */
+function figures(history) {
+  const { steps, captures, reversals, isComplete } = history;
+  if (!isComplete || !isPayment(history) || steps.length + captures.length + reversals.length === 1) {
+    return null;
+  }
+
+  const { charged, refunded, refunding, open, word } = figuresOf(history);
+  return h('dl.facts.large.figures',
+    fact('Charged', totalText(charged)),
+    movesMoney(refunded) && fact(word === 'refunded' ? 'Refunded' : 'Reversed', refundedText(charged, refunded)),
+    movesMoney(refunding) && fact('Refund pending', refundedText(charged, refunding)),
+    movesMoney(open) && fact('Still reserved', totalText(open)));
+}
+
+/**
+ * A void has no amounts, so a capture can come between the dialog's last check and the void.
+ * @type {(history: OrderHistory, shown: Api.Transaction, done?: Deed) => Child}
+ */
+function overtakenVoid(history, shown, done) {
+  const confirmed = done?.expected?.find(one => one.isVoided && one.id === shown.id);
+  const released = totalText(restOf(history, shown));
+  return confirmed && totalText(confirmed.moves) !== released && h('div.note.warning.overtaken', { role: 'alert' },
+    h('strong', `Only ${released} was released`),
+    h('p', `You confirmed ${totalText(confirmed.moves)}, but a capture came just before the void. That capture stays posted.`));
+}
 
 /**
  * A transaction, its receipt, and the differences between them.
@@ -89,13 +137,13 @@ const readTransaction = ({ ledger, id, signal }) => ask(path(ledger.name, 'trans
  * @param {Api.Transaction} [first] The transaction, if it was read already.
  */
 async function compared(page, first) {
-  let shown = first ?? await readTransaction(page);
+  let shown = first ?? await readShown(page);
   for (let reads = 0; reads < MOST_READS; reads++) {
     const { versions, latest, file, keys } = await receiptsOf(page);
     const differences = await compareTransaction(page.id, shown, versions, latest.subject, await assetsOf(page, versions[0].entry));
 
     // A reservation may have ended, or the metadata changed, between the two answers.
-    const again = differences.length === 0 ? shown : await readTransaction(page);
+    const again = differences.length === 0 ? shown : await readShown(page);
     if (again.status === shown.status && again.revision === shown.revision) {
       return { shown, differences, latest, file, keys };
     }
@@ -147,13 +195,15 @@ async function assetsOf({ ledger: { name: ledger }, signal }, { agreement, trans
 /**
  * @param {Page} page
  * @param {Api.Transaction} shown
+ * @param {OrderHistory | null} history
  */
-async function details(page, shown) {
+async function details(page, shown, history) {
   const [{ ledger: { name: ledger }, id, signal }, { transfers, assets, resolution, metadata }] = [page, shown];
   const nameOf = await namesOf(page.ledger, sidesOf(transfers));
   const account = (/** @type {string} */ side) => named(toAccount(ledger, side), nameOf(side));
   const posted = resolution?.transfers.some(one => one.amount !== '0') ? resolution.transfers : [];
   const to = (/** @type {string} */ other) => toTransaction(ledger, other);
+  const corrected = history?.corrections.find(one => one.id === id)?.metadata?.corrects;
   const author = h('div', { hidden: true });
   ask(path(ledger, 'transactions', id, 'author'), signal).then((/** @type {Api.Author} */ by) =>
     by.author !== null && author.replaceWith(fact('Submitted by', toAuthor(page, by.author, by.name))), () => {});
@@ -177,6 +227,7 @@ async function details(page, shown) {
       shown.reference && fact('Reference', shown.reference),
       resolution?.replacedBy && fact('Replaced by', to(resolution.replacedBy)),
       shown.partOf && fact('Capture of', to(shown.partOf)),
+      corrected && fact('Correction of', to(corrected)),
       shown.reverses && fact(reversalOf(shown), to(shown.reverses)),
       author,
       page.rights.administers && fact('Votes',
@@ -198,51 +249,28 @@ const toAuthor = ({ ledger, ownAuthor }, author, name) => [
   name === null && author === ownAuthor && ' (you)',
 ];
 
-/** @param {Api.Transaction} one True if some of it can be reversed. */
-const hasRest = one => one.status === 'posted' && one.reversedBy === null && movesOf(one).some(move => move.amount !== '0')
-  && !isLapse(one);
-
-/**
- * Adds the transactions that undid a refund of these. Each has charged the payer again, and only its own reversal refunds that.
- * @param {string} ledger
- * @param {Api.Transaction[]} charges
- */
-async function withUndoneRefunds(ledger, charges) {
-  /** @param {Api.Transaction[]} some */
-  const reversalsOf = async some => [...(await transactionsOf(ledger, some.flatMap(one => one.reversals))).values()];
-  const all = [...charges];
-  for (let newest = charges; newest.length > 0; all.push(...newest)) {
-    newest = (await reversalsOf(await reversalsOf(newest))).filter(one => !all.some(({ id }) => id === one.id));
-  }
-
-  return all;
-}
-
 /**
  * @param {Page} page
  * @param {Api.Transaction} shown
+ * @param {OrderHistory | null} history
  */
-async function actions(page, shown) {
+async function actions(page, shown, history) {
   const { name: ledger } = page.ledger;
-  const isReversible = hasRest(shown);
+  const scope = history && scopeOf(history, shown);
+  const wording = history && scope && (await readRefundables(page, scope)).length > 0 && wordingOf(history, shown);
 
-  // A key for some accounts may not list the ledger. Each capture can still be refunded on its own page.
-  const captured = wasReserved(shown) ? await allTransactions(ledger, { partOf: shown.id }).catch(() => []) : [];
-  const originals = (await withUndoneRefunds(ledger, [...captured.reverse(), shown])).filter(hasRest);
-
-  // The timeline shows this error. Without its original, a reversal's effect is not known.
-  const wording = await lineageOf(page, shown).then(wordingOf, () => null);
-
-  // The replacement of a refund would not count against its payment.
-  const isCorrectable = isReversible && !shown.reverses && shown.reversals.length === 0 && await keepsGrants(ledger, shown);
+  // The replacement of a refund would not count against its payment, and that of a refunded payment would charge the refund again.
+  const isUnrefunded = history?.reversals.filter(one => one.reverses === shown.id)
+    .every(one => isCorrecting(one.id) && one.reversals.length === 0);
+  const isCorrectable = hasRest(shown) && !shown.reverses && isUnrefunded && await keepsGrants(ledger, shown);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, captureVerb(shown), id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
     shown.status === 'pending' && !shown.reverses && action(page, 'Change', id => replace(ledger, shown, id)),
-    originals.length > 0 && wording && action(page, wording.button, id => reverse(page, originals, wording, id)),
+    wording && action(page, wording.button, id => reverse(page, wording, id)),
     isCorrectable && action(page, 'Correct', id => correct(ledger, shown, id)),
     action(page, 'Update metadata', () => mark(ledger, shown)),
-    isReversible && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
+    hasRest(shown) && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
 }
 
 /**
@@ -255,7 +283,7 @@ function receipt(ledger, shown, { subject, legs }, file) {
   const unsigned = [
     shown.status === 'pending' && 'that the transaction is still pending',
     shown.metadata === null && 'the erasure of the metadata',
-    'account names', 'who submitted the transaction', 'the timeline', 'later metadata updates',
+    'account names', 'who submitted the transaction', 'the order’s sums and timeline', 'later metadata updates',
   ].filter(one => one !== false);
   return h('div.columns',
     h('section',

@@ -4,13 +4,15 @@
 import { ask, path, withQuery } from '../api.js';
 import { assetsOf } from '../assets.js';
 import { downloading } from '../csv.js';
-import { choice, field, folded, form, h, put, titled } from '../dom.js';
+import { choice, field, folded, form, h, InputError, put, titled } from '../dom.js';
 import { dateAndTime, money, readMoney } from '../format.js';
 import { endOf, named, reversalOf, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
 import { drawOrder, foldSteps, titleOf } from '../orders.js';
-import { sidesOf, textOf, total } from '../payment.js';
+import { sidesOf, textOf } from '../payment.js';
 import { list } from '../table.js';
+
+/** @typedef {{name: HTMLElement, total: HTMLElement}} Cells */
 
 const MOST_TRANSFERS = 3;
 const STATES = [['', 'any'], ...['posted', 'pending', 'voided', 'expired'].map(word => [word, word])];
@@ -22,7 +24,7 @@ const IN_FORM = [
 export function transactions(page) {
   const { ledger: { name: ledger }, query, signal } = page;
   const [here, filters] = [path(ledger, 'transactions'), Object.fromEntries([...query.keys()].map(name => [name, query.getAll(name)]))];
-  /** @type {[Map<string, import('../orders.js').Order>, Map<string, HTMLElement>]} */
+  /** @type {[Map<string, import('../orders.js').Order>, Map<string, Cells>]} */
   const [byStep, cells] = [new Map(), new Map()];
   /** @param {string | null} cursor */
   const read = async cursor => {
@@ -33,12 +35,10 @@ export function transactions(page) {
     const each = ({ transfers }, side) =>
       transfers.slice(0, MOST_TRANSFERS).map(({ [side]: id }) => h('div', named(toAccount(ledger, id), nameOf(id))));
     const items = foldSteps(answer.transactions, byStep)
-      .map(one => ({ ...one, cell: h('div'), debits: each(one, 'debit'), credits: each(one, 'credit') }));
-    items.forEach(one => cells.set(one.id, one.cell));
-    for (const order of new Set(answer.transactions.flatMap(one => byStep.get(one.id) ?? []))) {
-      drawOrder(/** @type {HTMLElement} */ (cells.get(order.id)), ledger, order);
-    }
-
+      .map(one => ({ ...one, cells: { name: h('div'), total: h('div') }, debits: each(one, 'debit'), credits: each(one, 'credit') }));
+    items.forEach(one => cells.set(one.id, one.cells));
+    const orders = new Set(answer.transactions.flatMap(one => byStep.get(one.id) ?? []));
+    await Promise.all([...orders].map(order => drawOrder(/** @type {Cells} */ (cells.get(order.id)), ledger, order, signal)));
     return { items, next: answer.next };
   };
   return [
@@ -46,7 +46,7 @@ export function transactions(page) {
     filter(page),
     list('table.payments', [
       ['Date', 'date', one => dateAndTime(one.effectiveAt ?? one.timestamp)],
-      ['Transaction', 'name', one => one.cell],
+      ['Transaction', 'name', one => one.cells.name],
       ['Description', 'text', one => [
         textOf(titleOf(one, one.earlier.length > 0) ? { metadata: one.metadata } : one),
         [one.reverses && [reversalOf(one), ' ', toTransaction(ledger, one.reverses)], endOf(one)]
@@ -55,7 +55,7 @@ export function transactions(page) {
       ['Debit', 'debit', one => one.debits],
       ['Credit', 'credit', ({ credits, transfers: { length } }) =>
         [credits, length > MOST_TRANSFERS && h('div.quiet', `and ${length - MOST_TRANSFERS} more`)]],
-      ['Total', 'number', total],
+      ['Total', 'number', one => one.cells.total],
     ], read, { signal, empty: query.size > 0 ? 'No transaction matches.' : 'There are no transactions yet.' }),
   ];
 }
@@ -101,7 +101,7 @@ function filter({ ledger: { name: ledger }, query, open }) {
  */
 function exactly(transfer, sum, assets) {
   if (assets.length !== 1) {
-    throw new Error('Select an asset to filter by amount.');
+    throw new InputError('Select an asset to filter by amount.');
   }
 
   const minor = transfer && readMoney(transfer, assets[0]);

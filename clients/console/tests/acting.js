@@ -142,6 +142,7 @@ promise('bad input and refusals stay in the dialog, and a stale page changes not
   await user.press('Unfreeze');
   await shop.send('PATCH', '/accounts/customers:17', { overdraft: '1' });
   has(await user.confirm('Unfreeze customers:17'), 'Nothing was changed');
+  assert.equal((await shop.send('GET', '/accounts/customers:17')).status, 'frozen');
   assert.equal(await shop.balance('customers:17'), '8481');
 });
 
@@ -175,7 +176,7 @@ longPromise('a correction across shards whose second step is refused says so, an
   await user.press('Review');
   has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them');
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '98000']);
-  has(await read(page, `${shop.at}/transactions/rent`), '980.00 EURreversed', 'Reversed 980.00 EUR', 'Corrected 980.00 EUR');
+  has(await read(page, `${shop.at}/transactions/rent`), '980.00 EURcorrected', 'Reversed 980.00 EUR', 'Corrected 980.00 EUR');
 });
 
 promise('a refund offers what is left of equal transfers, and is found by the payment’s reference', async ({ visit }) => {

@@ -116,10 +116,8 @@ promise('a used grant is taken back past the overdraft', async ({ visit }) => {
   await pay('pack', '', grant(50_00, '2099-02-01'));
   await pay('job', '', { transfers: [move('ada', 'cash', 20_00)] });
   await read(page, '/ledgers/disputed/transactions/pack');
-  await user.press('Take back');
+  has(await user.press('Take back'), 'up to 30.00 EUR');
   await user.fill('Reason', 'Disputed');
-  has(await user.press('Review'), 'has 30.00 EUR left');
-
   await user.tick('Go past overdrafts');
   has(await user.press('Review'), 'ada loses 50.00 EUR', 'may go into debt');
   has(await user.confirm('Take back 50.00 EUR'), 'as you confirmed them');

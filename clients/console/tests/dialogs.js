@@ -81,11 +81,13 @@ const DIALOGS = [
     read: get(`/accounts/${ADA}`), has: { debitLimits: [{ amount: '1000', extra: '250', used: '0' }] },
   },
   {
-    press: 'Freeze', at: `accounts/${ADA}`, given: [schedule], fields: { 'Also void': true }, shows: ['voids 1 scheduled payment of 3.00'],
-    read: get(`/accounts/${ADA}`), has: { status: 'frozen', debitsPending: '6000' },
+    press: 'Freeze', at: `accounts/${ADA}`, given: [schedule], fields: { 'Also void': [true, true] },
+    shows: ['voids 1 scheduled payment of 3.00', 'voids 1 reservation of 60.00'],
+    read: get(`/accounts/${ADA}`), has: { status: 'frozen', debitsPending: '0' },
   },
   {
-    press: 'Void scheduled payments', at: `accounts/${ADA}`, given: [schedule, freeze(ADA)], shows: ['payout bank'],
+    press: 'Void scheduled payments', source: '`Void ${noun}s`', at: `accounts/${ADA}`, given: [schedule, freeze(ADA)],
+    shows: ['payout bank'],
     read: get('/transactions/payout'), has: { status: 'voided' },
   },
   { press: 'Unfreeze', at: `accounts/${ADA}`, given: [freeze(ADA)], read: get(`/accounts/${ADA}`), has: { status: 'open' } },
@@ -122,7 +124,8 @@ const DIALOGS = [
   {
     press: 'Change', at: 'transactions/basket',
     given: [submit('basket', { pending: { timeout: 3600 } }, move(ADA, BOOKS, 10_00), move(ADA, POSTAGE, 2_00))],
-    fields: { 'instead of': ['11', '0.50'], 'Days until': '3' }, shows: ['It expires', `${BOOKS} 11.00 EUR`, `${POSTAGE} 0.50 EUR`],
+    fields: { Total: '9', 'instead of': ['11', '0.50'], 'Days until': '3' },
+    shows: ['It expires', `${BOOKS} 11.00 EUR`, `${POSTAGE} 0.50 EUR`],
     read: newest, has: { status: 'pending', transfers: [move(ADA, BOOKS, 11_00), move(ADA, POSTAGE, 50)], days: 3 },
   },
   {

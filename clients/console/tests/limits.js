@@ -68,6 +68,15 @@ promise('a payment over a limit is refused in its review or at its confirmation,
   has(await user.press('Explain'), 'The account had enough money');
   await user.fill('Declined amount', '70.01');
   has(await user.press('Explain'), 'would exceed a limit', 'The daily limit leaves 70.00 EUR until');
+  const { timestamp } = await open.send('GET', '/ledgers/over-limit/transactions/lunch');
+  const wallClock = at => new Date(at).toLocaleString('sv', { timeZone: daytimeZone() }).replace(' ', 'T').replace(/:00$/, '');
+  await user.fill('Time in', wallClock(Date.parse(timestamp) + 1000));
+  has(await user.press('Explain'), 'A debit limit is the likely cause The daily limit leaves 70.00 EUR until');
+  await user.fill('Declined amount', '1');
+  await open.send('PATCH', ada, { status: 'frozen' });
+  assert.doesNotMatch(await user.press('Explain'), /enough money/);
+  has(await page.locator('[role=status] strong').innerText(), 'The account is frozen');
+  await open.send('PATCH', ada, { status: 'open' });
 
   await user.press('New transaction');
   await user.fill('Credit', 'cash');
@@ -99,7 +108,7 @@ promise('no change of an account overwrites the limits that someone else has set
     assert.deepEqual(await limits(), [`day ${5000 + i} ${i}`]);
 
     // A payment is no change of the account.
-    await user.press('Close');
+    await page.keyboard.press('Escape');
     await review();
     await spend(`cent-${i}`, 1);
     has(await user.confirm(label), 'Done:');
@@ -152,7 +161,7 @@ promise('a period gets an extra amount, and two people reset it once', async ({ 
 
   await user.confirm('Adjust this day');
   await spend('taxi', 30_00);
-  has(await colleague.confirm('Adjust this day'), '+ 25.00 EUR extra 30.00 EUR 95.00 EUR');
+  has(await colleague.confirm('Adjust this day'), 'Your review was out of date', 'Used 30.00 EUR 0.00 EUR');
   assert.deepEqual(await limits(), ['day 10000 3000']);
 });
 
@@ -195,7 +204,7 @@ promise('a reversal or a new transaction counts against a limit, unless the user
   assert.deepEqual(await limits(), ['day 10000 0']);
 });
 
-promise('a warning shows in the live activity, on its account, and in the list of accounts near their limits', async ({ visit }) => {
+promise('a warning shows on the overview, on its account, and in the list of accounts near their limits', async ({ visit }) => {
   const [{ ada, spend }, page] = [await newWallet('warned', [{ per: 'day', amount: '10000', warnAtPercent: 80 }]), await visit(open)];
   const user = plain(page);
   await spend('lunch', 79_99);
@@ -204,6 +213,7 @@ promise('a warning shows in the live activity, on its account, and in the list o
   await spend('gum', 1);
   await page.locator('.live li', { hasText: /ada.*80\.00.*used.*Daily limit of 100\.00.*warning/ }).waitFor();
   assert.match(await read(page, ada), /Daily limit ?warning/);
+  has(await read(page, '/ledgers/warned'), 'Near a limit: ada (daily limit)');
 
   await read(page, '/ledgers/warned/accounts');
   await user.fill('Limit used', '80');
@@ -212,6 +222,8 @@ promise('a warning shows in the live activity, on its account, and in the list o
   assert.doesNotMatch(listed, /cash/);
   await user.fill('Limit used', '81');
   has(await user.press('Show'), 'No account matches.');
+  await spend('dinner', 20_00);
+  has(await read(page, '/ledgers/warned'), 'Limit reached: ada (daily limit)');
 });
 
 promise('a debit-normal account says that its limits cap what comes in', async ({ visit }) => {

@@ -41,7 +41,7 @@ longPromise('a partial refund returns the fee in proportion, and counts what the
   await user.press('Back');
   await user.fill('From fee', '1.70');
   has(await user.press('Review'), 'buyer gets 1.00 EUR back', 'fee seller 1.70 EUR');
-  has(await user.confirm('Refund 1.00 EUR'), 'Refunded 1.00 EUR of 42.50 EUR');
+  has(await user.confirm('Refund 1.00 EUR'), 'Charged 42.50 EUR Refunded 1.00 EUR');
 
   const thirds = ['seller', 'fee', 'ada'].map(id => move('buyer', id, 100));
   await pay('thirds', '', { transfers: thirds, pending: {} });

@@ -48,7 +48,7 @@ async function helpCustomer(user, page) {
   await user.fill('Date', '2025-11-11');
   has(await user.press('Review'), 'customers:17 Ada Lovelace 84.81 86.81 EUR');
   has(await user.confirm('Refund 2.00 EUR'), 'Verified in this browser', 'as you confirmed them');
-  has(await user.sees(), 'Refunded 2.00 EUR of 15.19 EUR', 'Torn cover');
+  has(await user.sees(), 'Charged 15.19 EUR Refunded 2.00 EUR', 'Torn cover');
 }
 
 async function reconcile(user) {

@@ -83,7 +83,7 @@ longPromise('an order stays one row and one timeline when its steps fill several
 
 const scheduled = (id, postAt, ...transfers) => ({ id, pending: { postAt }, transfers });
 
-promise('a freeze lists the payments that it holds back, and the frozen account’s page voids them', async ({ visit }) => {
+promise('a freeze lists the scheduled payments, and the frozen account’s page voids them', async ({ visit }) => {
   const [shop, page] = [await newShop('frozen', { shards: 4 }), await visit(open)];
   const [user, seller] = [plain(page), 'sales:books'];
   await shop.send('POST', '/transactions', [
@@ -98,9 +98,9 @@ promise('a freeze lists the payments that it holds back, and the frozen account�
   assert.match(await user.confirm(`Freeze ${seller}`), /2 scheduled payments for a total of 307\.00 EUR will wait .* meanwhile .* payout/);
 
   await user.press('Void scheduled payments');
-  await shop.send('POST', '/transactions/meanwhile/post');
-  has(await user.confirm('Void 2 payments'), 'The ledger refused these voids');
-  assert.doesNotMatch(await user.press('Close'), /will wait until|may be waiting/);
+  await shop.send('POST', '/transactions/meanwhile/void');
+  has(await user.confirm('Void 2 payments'), 'Your review was out of date');
+  assert.doesNotMatch(await user.confirm('Void 1 payment'), /until the freeze ends/);
   assert.deepEqual((await shop.send('GET', '/transactions?status=pending')).transactions.map(one => one.id).sort(), ['preorder', 'sale']);
 });
 
@@ -114,7 +114,7 @@ promise('a freeze goes ahead with a notice if its payments cannot be listed', as
   ]) {
     await page.keyboard.press('Escape');
     await page.route(/status=pending/, route => route.fulfill(answer));
-    has(await user.press('Freeze'), 'Scheduled payments may be waiting until the freeze ends', notice);
+    has(await user.press('Freeze'), 'Reservations may be captured despite the freeze', notice);
   }
 
   has(await user.confirm('Freeze customers:17'), 'Done', 'could not be listed');
@@ -130,9 +130,9 @@ longPromise('a freeze voids more payments than a page has, and a key for some ac
   ]);
   await read(page, here);
   has(await user.press('Freeze'), '1,001 scheduled payments for a total of 10.01 EUR', 'And 996 more');
-  await user.tick('Also void');
+  await user.tick('Also void 1,001 scheduled');
   await user.press('Review');
-  assert.doesNotMatch(await user.confirm('Freeze sellers:fir and void 1,001 payments'), /will wait until|may be waiting/);
+  assert.doesNotMatch(await user.confirm('Freeze sellers:fir and void 1,001 payments'), /scheduled payment/);
   const { status, debitsPending } = await shop.send('GET', '/accounts/sellers:fir');
   assert.deepEqual([status, debitsPending], ['frozen', '5']);
   has(await read(await visit(locked, { key: keys.sellers }), here), 'Your permissions do not let you list them');

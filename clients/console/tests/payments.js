@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { move } from './shop.js';
 import { plain } from './users.js';
-import { newLedger, open, read, stepsOf } from './world.js';
+import { newLedger, open, read, search, stepsOf } from './world.js';
 
 const PHONE = { viewport: { width: 390, height: 844 } };
 
@@ -23,7 +23,7 @@ promise('every transaction of a payment shows its reservation, captures and refu
       ['Reserved 90.00 EUR', 'Captured 50.00 EUR one', 'Refunded 7.00 EUR back Torn', 'Still reserved 40.00 EUR']);
 
     await send('order/post', { amounts: ['1000'] });
-    has(await read(page, `${at}/back`), 'Refunded 7.00 EUR of 60.00 EUR', 'Refund of one');
+    has(await read(page, `${at}/back`), 'Charged 60.00 EUR Refunded 7.00 EUR', 'Refund of one');
     assert.deepEqual(await stepsOf(page),
       ['Reserved 90.00 EUR order', 'Captured 50.00 EUR one', 'Refunded 7.00 EUR  Torn', 'Captured 10.00 EUR', 'Released 30.00 EUR']);
     has(await page.locator('[aria-current=step]').innerText(), 'Refunded');
@@ -33,7 +33,7 @@ promise('every transaction of a payment shows its reservation, captures and refu
     has(refunded, '50.00 EURrefunded');
     assert.doesNotMatch(refunded, /revers|posted/i);
     await send('rest/reverse', { id: 'bounced' });
-    assert.doesNotMatch(await read(page, `${at}/order`), /Refunded [\d.]+ EUR of/);
+    has(await read(page, `${at}/order`), 'Charged 60.00 EUR Refunded 7.00 EUR');
     assert.equal((await stepsOf(page)).at(-1), 'Refund undone 43.00 EUR bounced');
   }
 });
@@ -106,14 +106,22 @@ promise('the live activity and the search show the amount that a reservation has
   }
 });
 
-promise('a timeline that cannot find all captures says so, and computes no rest', async ({ visit }) => {
+promise('a timeline finds captures behind thousands of newer transactions', async ({ visit }) => {
   const [pay, page] = [await newLedger('buried'), await visit(open)];
   await pay('order', '900', { pending: {} });
   await open.send('POST', '/ledgers/buried/transactions/order/post', { id: 'part', amounts: ['100'] });
   await open.send('POST', '/ledgers/buried/transactions',
     Array.from({ length: 2_100 }, (_, i) => ({ id: `t${i}`, transfers: [move('cash', 'ada', 1)] })));
-  has(await read(page, '/ledgers/buried/transactions/order'), 'Captures may be missing');
-  assert.deepEqual(await stepsOf(page), ['Reserved 9.00 EUR', 'Still reserved']);
+  await read(page, '/ledgers/buried/transactions/order');
+  assert.deepEqual(await stepsOf(page), ['Reserved 9.00 EUR', 'Captured 1.00 EUR part', 'Still reserved 8.00 EUR']);
+});
+
+promise('an order that cannot be read says so, and offers no refund of a part as the whole', async ({ visit }) => {
+  const page = await visit(open);
+  await page.route(/partOf=/, route => route.fulfill({ status: 503, json: { detail: 'Busy.' } }));
+  has(await read(page, '/ledgers/demo/transactions/order-library'), 'The order could not be read', 'Verified in this browser');
+  assert.deepEqual(await page.locator('[aria-haspopup=dialog]').allInnerTexts(), ['Update metadata']);
+  has(await search(page, 'ORD-LIBRARY'), 'history unavailable');
 });
 
 promise('the timeline comes first, the proof is folded under the green line, and an alarm is above both', async ({ visit, frontOf }) => {

@@ -61,6 +61,7 @@ promise('users’ text stays text, and makes no link', async ({ visit, frontOf }
   };
   await read(page, '/ledgers/texts/transactions/javascript:alert');
   await user.press('Correct');
+  await user.fill('Amount', '2');
   await staysText(await user.press('Review'));
   await open.send('POST', '/ledgers/texts/accounts', { id: 'bank', asset: 'EUR/2', normalSide: 'debit' });
   await read(page, '/ledgers/texts/reconcile');

@@ -216,6 +216,11 @@ async function* orders(page, user, at) {
   await send('/basket-b/post', { id: 'parcel', amounts: ['1500'] });
   await user.press('Review');
   yield 'order-overtaken';
+  await user.press('Cancel');
+  await user.press('Void');
+  await send('/basket-b/post', { id: 'second-parcel', amounts: ['400'] });
+  await user.confirm('Release 9.00 EUR');
+  yield 'review-out-of-date';
   await send('', ['01', '02'].map(month =>
     ({ id: `payout-${month}`, pending: { postAt: `2099-${month}-01` }, transfers: [move('sales:books', 'bank', 120_00)] })));
   await read(page, `${at}/accounts/sales:books`);

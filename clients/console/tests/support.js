@@ -59,7 +59,7 @@ longPromise('an agent refunds an order that was captured in parts, also across s
     has(await user.press('Refund'), 'Refund to ada, up to 80.00 EUR');
     await user.fill('Reason', 'Returned');
     has(await user.press('Review'), 'ada gets 80.00 EUR back', '100.00 EUR');
-    has(await user.confirm('Refund 80.00 EUR'), 'as you confirmed them', 'Refunded 90.00 EUR of 90.00 EUR');
+    has(await user.confirm('Refund 80.00 EUR'), 'as you confirmed them', 'Charged 90.00 EUR Refunded 90.00 EUR');
     assert.equal(await user.button('Refund').count(), 0);
     assert.equal((await open.send('GET', `/ledgers/${name}/accounts/ada`)).balance, '10000');
   }

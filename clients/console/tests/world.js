@@ -1,10 +1,14 @@
 // One browser and two servers, which all tests share: one without keys, and one with keys and a provider. Both have the ledger `demo`.
 
+import { fileURLToPath } from 'node:url';
 import { launch } from './browser.js';
 import { startProvider } from './doubles.js';
 import { scratch, serve, stopAll, synod } from './synod.js';
 
 export const TIMEOUT = 120_000;
+
+const BUILT_FILE = /\/console\/build\/\w+\/(.+)$/;
+const workingFile = url => fileURLToPath(new URL(`../../${BUILT_FILE.exec(url)[1]}`, import.meta.url));
 
 export const provider = await startProvider('ledger');
 export const keys = {};
@@ -33,6 +37,10 @@ export async function close() {
 export async function newPage(baseURL, { key, ...options } = {}) {
   const context = await browser.newContext({ baseURL, locale: 'en-GB', timezoneId: 'UTC', ...options });
   context.setDefaultTimeout(TIMEOUT);
+  if (process.env.SYNOD_WORKING_FILES) {
+    await context.route(BUILT_FILE, route => route.fulfill({ path: workingFile(route.request().url()) }));
+  }
+
   const page = Object.assign(await context.newPage(), { faults: [] });
   page.on('pageerror', error => page.faults.push(error.stack));
   page.on('console', message => /Content Security Policy|Trusted/.test(message.text()) && page.faults.push(message.text()));

@@ -1,0 +1,20 @@
+// @ts-check
+// The service's refusals in the console's words. The service gives times in UTC, and advice for programs.
+
+import { moment } from './format.js';
+
+const FOR_PROGRAMS = /\b(past(Limits|Overdraft|Freeze)|ifRemaining|expiresAt|in amounts|Read it again)\b/;
+
+/** @type {Record<string, string | undefined>} */
+const ADVICE = {
+  'debit-limit-exceeded': 'To allow more for this period only, press ‘Adjust’ beside the limit on the account’s page.',
+  'account-frozen': 'To book this, press ‘Unfreeze’ on the account’s page. A refund can instead ‘Go past a freeze’.',
+  'account-changed': 'Close this dialog, and begin again.',
+};
+
+/** @param {{type?: string, detail?: string}} problem */
+export function detailOf({ type, detail = '' }) {
+  const facts = detail.split(/(?<=\.) (?=[A-Z])/).filter(sentence => !FOR_PROGRAMS.test(sentence)).join(' ') || detail;
+  return [facts.replaceAll(/(?<= )\d{4}-\d\d-\d\dT[\d:.]+Z/g, text => moment(text)), ADVICE[type?.split(':').at(-1) ?? '']]
+    .filter(Boolean).join(' ').replace(/: its revision is \d+/, ' meanwhile');
+}
