@@ -153,9 +153,8 @@ function questionsOf({ ledger: books, rights }, text, signal) {
   };
   /** @type {AmountSearch[]} The last finds an order by its reserved total, whatever was captured of it. */
   const amountSearches = [
-    (asset, sum) => transactions({ asset, sum, postedAmounts: 'true' }, ['a total of ', amount(sum, asset)]),
-    (asset, minor) =>
-      transactions({ asset, minAmount: minor, maxAmount: minor, postedAmounts: 'true' }, ['a transfer of ', amount(minor, asset)]),
+    (asset, sum) => transactions({ asset, sum }, ['a total of ', amount(sum, asset)]),
+    (asset, minor) => transactions({ asset, minAmount: minor, maxAmount: minor }, ['a transfer of ', amount(minor, asset)]),
     (asset, sum) => transactions({ asset, sum, postedAmounts: 'false' }),
   ];
   /** @type {(typed: {number: string, currency: string}, searchFor: AmountSearch) => Promise<Found[]>} */

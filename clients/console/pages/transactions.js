@@ -105,5 +105,5 @@ function exactly(transfer, sum, assets) {
   }
 
   const minor = transfer && readMoney(transfer, assets[0]);
-  return { asset: assets[0], minAmount: minor, maxAmount: minor, sum: sum && readMoney(sum, assets[0]), postedAmounts: 'true' };
+  return { asset: assets[0], minAmount: minor, maxAmount: minor, sum: sum && readMoney(sum, assets[0]) };
 }

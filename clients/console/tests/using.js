@@ -65,7 +65,7 @@ promise('filters and periods are in the address', async ({ visit }) => {
   await page.getByText('‘7.005’ is not a valid EUR amount').waitFor();
   await page.getByLabel('Amount').fill('7');
   await page.keyboard.press('Enter');
-  await page.waitForURL('**/transactions?asset=EUR%2F2&minAmount=700&maxAmount=700&postedAmounts=true');
+  await page.waitForURL('**/transactions?asset=EUR%2F2&minAmount=700&maxAmount=700');
   await read(page, page.url());
   assert.deepEqual(await page.getByRole('rowheader').allInnerTexts(), ['old']);
   assert.equal(await page.getByLabel('Amount').inputValue(), '7.00');
