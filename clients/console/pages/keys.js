@@ -71,7 +71,8 @@ const newKey = () => ({
   fields: [
     field('Name', { name: 'name', required: true, pattern: '.*\\w.*', autocapitalize: 'none' }),
     field('Permissions, separated by spaces', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
-    h('p.quiet', h('code', 'read'), ', ', h('code', 'manage'), ', ', h('code', 'write'), ' or ', h('code', 'administer'), ' for all ledgers; ',
+    h('p.quiet', h('code', 'read'), ', ', h('code', 'manage'), ', ', h('code', 'write'), ' or ', h('code', 'administer'),
+      ' for all ledgers; ',
       h('code', 'shop/write'), ' for one; ', h('code', 'shop/read:sellers:*'), ' for some accounts.'),
     field('Transactions a second (optional)', { name: 'rate', inputmode: 'numeric', pattern: '[1-9][0-9]{0,8}' }),
     field('Expires (optional)', { name: 'expires', type: 'datetime-local' }),
