@@ -18,7 +18,7 @@ export const downloading = (name, address, query = {}, label = 'Download CSV') =
     parts.push(new Blob([page.text.slice(page.text.indexOf('\n') + 1)]));
   }
 
-  save(`${name}.csv`, parts);
+  saveCsv(name, parts);
 }, h('button', label));
 
 /**
@@ -28,11 +28,17 @@ export const downloading = (name, address, query = {}, label = 'Download CSV') =
  * @param {readonly K[]} columns
  * @param {Partial<Record<NoInfer<K>, unknown>>[]} items
  */
-export const saveItems = (name, columns, items) => save(`${name}.csv`,
+export const saveItems = (name, columns, items) => saveCsv(name,
   [columns, ...items.map(item => columns.map(column => item[column]))].map(row => `${row.map(cell).join()}\r\n`));
 
 /** @type {<K extends string>(...list: Parameters<typeof saveItems<K>>) => Child} */
 export const downloadingItems = (...list) => button('Download CSV', () => saveItems(...list));
 
-/** @param {unknown} value Text that begins like a formula gets an apostrophe, as in the API's tables. */
-const cell = value => `"${String(value ?? '').replace(/^(?!-[\d.]+$)(?=[=+\-@\t\r\n])/, '\'').replaceAll('"', '""')}"`;
+/** @type {(name: string, parts: BlobPart[]) => void} Excel reads a file as UTF-8 only if it begins with a byte order mark. */
+const saveCsv = (name, parts) => save(`${name}.csv`, ['\uFEFF', ...parts]);
+
+// The places where a spreadsheet could begin a formula: the start of a text that is no number, and after a separator other than the comma.
+const BEFORE_FORMULA = /^(?!-[\d.]+$)(?=[=+\-@\t\r\n])|(?<=[;\t\r\n])(?="*[=+\-@])/g;
+
+/** @param {unknown} value A formula gets an apostrophe, as in the API's tables. */
+const cell = value => `"${String(value ?? '').replaceAll(BEFORE_FORMULA, '\'').replaceAll('"', '""')}"`;

@@ -25,7 +25,9 @@ export function plain(page, hands = {}) {
     tick: name => check(top.getByRole('checkbox', { name })),
     async download(name) {
       const [file] = await Promise.all([page.waitForEvent('download'), user.press(name)]);
-      return readFile(await file.path(), 'utf8');
+      const text = await readFile(await file.path(), 'utf8');
+      assert.equal(text.lastIndexOf('\uFEFF'), file.suggestedFilename().endsWith('.csv') ? 0 : -1, 'only a CSV has a byte order mark');
+      return text.replace('\uFEFF', '');
     },
     async choose(name, text) {
       const [chooser] = await Promise.all([page.waitForEvent('filechooser'), activate(page.locator('[type=file]'))]);

@@ -145,7 +145,8 @@ internal static class AccountCommands
         var search = Parsed.Option("--search", "TEXT", "Only accounts whose id contains this text, ignoring case.", text => text, () => "");
         var asset = Parsed.Option<Asset?>("--asset", "CODE/SCALE", "Only accounts of this asset.", text => TypedAsset.Parse(text));
         var lines = new ListOptions("accounts");
-        var part = Parsed.Option("--text", "TEXT", "Only accounts whose id or metadata contains this text, ignoring case.", text => text);
+        var part = Parsed.Option(
+            "--text", "TEXT", "Only accounts whose id or metadata contains this text, ignoring case and accents.", text => text);
         var metadata = MetadataOption.Create("Only accounts whose metadata has these pairs.");
         var used = Parsed.Option<int?>(
             "--limit-used-percent", "N",
@@ -153,6 +154,7 @@ internal static class AccountCommands
         var command = new Command("list", "List accounts by id.")
         {
             prefix, options.Ledger, match, search, part, metadata, asset, used, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            lines.Csv.Bom,
         };
         return options.Online(command).Does(options, session =>
         {
@@ -210,7 +212,7 @@ internal static class AccountCommands
         var lines = new ListOptions("lines");
         var command = new Command("entries", "List an account's entries.")
         {
-            id, options.Ledger, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            id, options.Ledger, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
         };
         return options.Online(command)
             .Does(options, session => lines.PrintAsync(

@@ -23,7 +23,7 @@ internal static class BalancesCommand
         var csv = new CsvOptions("Print CSV for a spreadsheet.");
         var command = new Command("balances", "Sum account balances by asset, across all shards at one point in time.")
         {
-            prefix, options.Ledger, match, group, at, dates.Period, dates.From, dates.Before, csv.Flag, csv.Output,
+            prefix, options.Ledger, match, group, at, dates.Period, dates.From, dates.Before, csv.Flag, csv.Output, csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

@@ -4,7 +4,9 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary><c>--csv</c>, and the file for it. Windows PowerShell 5.1 re-encodes output that is redirected with <c>&gt;</c>.</summary>
+/// <summary>
+/// <c>--csv</c>, with its file and its byte order mark. Windows PowerShell 5.1 re-encodes output that is redirected with <c>&gt;</c>.
+/// </summary>
 internal sealed class CsvOptions
 {
     public CsvOptions(string description)
@@ -17,7 +19,12 @@ internal sealed class CsvOptions
 
     public Option<string> Output { get; } = Parsed.Option("--output", "FILE", "Write the CSV to a file. Implies --csv.", Parsed.FileName);
 
-    public bool IsGiven(CommandSession session) => session.Get(Flag) || session.Get(Output) is not null;
+    public Option<bool> Bom { get; } = new("--bom")
+    {
+        Description = "Begin the CSV with a byte order mark, which Excel needs to read it as UTF-8. Implies --csv.",
+    };
+
+    public bool IsGiven(CommandSession session) => session.Get(Flag) || session.Get(Bom) || session.Get(Output) is not null;
 
     /// <summary>Prints the header and at most <paramref name="most"/> rows, or writes them to the file.</summary>
     public async Task PrintAsync<T>(CommandSession session, ApiList<T> list, int most = int.MaxValue)
@@ -38,7 +45,7 @@ internal sealed class CsvOptions
         file.Complete();
     }
 
-    private static async Task CopyAsync<T>(CommandSession session, ApiList<T> list, int most, Action<string> write)
+    private async Task CopyAsync<T>(CommandSession session, ApiList<T> list, int most, Action<string> write)
     {
         var lines = -1;
         await foreach (var line in list.ReadCsvAsync(session.Cancel))
@@ -50,7 +57,7 @@ internal sealed class CsvOptions
                 break;
             }
 
-            write(line);
+            write(lines == 0 && session.Get(Bom) ? '\uFEFF' + line : line);
         }
     }
 }

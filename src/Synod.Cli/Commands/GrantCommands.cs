@@ -65,7 +65,7 @@ internal static class GrantCommands
         var lines = new ListOptions("grants");
         var command = new Command("list", "List the grants that have an amount left, by expiry, with a sum for each asset.")
         {
-            prefix, options.Ledger, asset, from, before, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            prefix, options.Ledger, asset, from, before, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

@@ -15,7 +15,7 @@ internal static class HistoryCommand
         var lines = new ListOptions("days or months");
         var command = new Command("history", "Show an account's balance after each day or month with postings, newest first.")
         {
-            id, options.Ledger, by, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            id, options.Ledger, by, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

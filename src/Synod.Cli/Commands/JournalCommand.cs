@@ -11,7 +11,7 @@ internal static class JournalCommand
         var csv = new CsvOptions("Print CSV. This is the default.");
         var command = new Command("journal", "Print the postings of a period as CSV, oldest first, with two lines for each transfer.")
         {
-            options.Ledger, dates.Period, dates.From, dates.Before, csv.Flag, csv.Output,
+            options.Ledger, dates.Period, dates.From, dates.Before, csv.Flag, csv.Output, csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

@@ -29,7 +29,7 @@ internal static class StatementCommands
         var command = new Command(
             "show", "Show an account statement: a period's opening and closing balances, and its postings, newest first.")
         {
-            id, options.Ledger, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            id, options.Ledger, dates.Period, dates.From, dates.Before, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

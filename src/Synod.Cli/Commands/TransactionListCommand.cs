@@ -10,7 +10,9 @@ internal static class TransactionListCommand
     {
         var ids = MetadataOption.CreateKeys("--id", "Only the transactions with these ids.");
         ids.HelpName = "ID";
-        var search = Parsed.Option("--search", "TEXT", "Only transactions whose id, reference or metadata has this text.", text => text);
+        var search = Parsed.Option(
+            "--search", "TEXT", "Only transactions whose id, reference or metadata has this text, ignoring case and accents.",
+            text => text);
         var reference = Parsed.Option("--reference", "TEXT", "Only transactions with this reference.", Reference.Parse);
         var original = Parsed.Option(
             "--original-reference", "TEXT", "Only captures and refunds whose original transaction has this reference.", Reference.Parse);
@@ -36,7 +38,7 @@ internal static class TransactionListCommand
         var command = new Command("list", "List transactions, newest first.")
         {
             options.Ledger, ids, search, reference, original, partOf, metadata, without, account, author, status, reversed, asset, least,
-            most, sum, posted, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output,
+            most, sum, posted, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
         };
         return options.Online(command).Does(options, async session =>
         {

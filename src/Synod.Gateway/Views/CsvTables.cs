@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Synod.Gateway;
 
@@ -61,7 +63,7 @@ internal static class CsvTables
         ("asset", (cells, row) => cells.Text(row.View.Assets![row.Transfer].Value)),
         ("amount", (cells, row) => cells.Amount(row.View.PostedOrReserved()[row.Transfer].Amount.Value, row.View.Assets![row.Transfer])),
         ("reference", (cells, row) => cells.Text(row.View.Creation.Reference.Value)),
-        ("metadata", (cells, row) => cells.Text(TextOf(row.View.Metadata))),
+        ("metadata", (cells, row) => cells.Pairs(row.View.Metadata)),
         ("effectiveAt", (cells, row) => cells.Text(EffectiveDates.Find(row.View)?.ToString())),
         ("effectiveDay", (cells, row) => cells.Day(EffectiveDates.Find(row.View), calendar)),
         ("postAt", (cells, row) => cells.Text(row.View.Creation.Additions?.PostAt?.ToString())));
@@ -113,10 +115,6 @@ internal static class CsvTables
 
     private static BigInteger Change(StatementEntry? line, Func<Totals, Amount> total) =>
         line is null ? 0 : (BigInteger)total(line.After).Value - total(line.Before).Value;
-
-    // Pairs may contain any separator, so they are written as JSON.
-    private static string TextOf(Metadata? metadata) =>
-        metadata is null or { IsEmpty: true } ? "" : JsonSerializer.Serialize(metadata, GatewayJson.Written);
 }
 
 /// <summary>How a list is written for a spreadsheet.</summary>
@@ -154,14 +152,29 @@ internal sealed class CsvTable<T>(params (string Name, Action<CsvCells, T> Write
 /// The cells of a table (RFC 4180). Text that a spreadsheet would take for a formula gets a <c>'</c> before it; numbers and days, which
 /// cannot be formulas, do not.
 /// </summary>
-internal sealed class CsvCells(TextWriter csv)
+internal sealed partial class CsvCells(TextWriter csv)
 {
+    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create(",;\t\"\r\n");
+
     /// <summary>Writes text, maybe typed by a user.</summary>
     public void Text(string? text)
     {
         var prefix = text is ['=' or '+' or '-' or '@' or '\t' or '\r' or '\n', ..] ? "'" : "";
-        var needsQuotes = prefix.Length > 0 || text.AsSpan().ContainsAny(",\"\r\n");
-        csv.Write(needsQuotes ? $"\"{prefix}{text!.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : text);
+        if (prefix.Length == 0 && !text.AsSpan().ContainsAny(NeedQuotes))
+        {
+            csv.Write(text);
+            return;
+        }
+
+        var guarded = SeparatorBeforeFormula().Replace(text!, "$0'");
+        csv.Write($"\"{prefix}{guarded.Replace("\"", "\"\"", StringComparison.Ordinal)}\"");
+    }
+
+    /// <summary>Writes pairs as JSON. A semicolon before a formula is escaped, so the values need no <c>'</c> and stay exact.</summary>
+    public void Pairs(Metadata? metadata)
+    {
+        var json = metadata is null or { IsEmpty: true } ? "" : JsonSerializer.Serialize(metadata, GatewayJson.Written);
+        Text(SeparatorBeforeFormula().Replace(json, @"\u003B"));
     }
 
     public void Number(long number) => csv.Write(number.ToString(CultureInfo.InvariantCulture));
@@ -172,4 +185,9 @@ internal sealed class CsvCells(TextWriter csv)
     /// <summary>Writes the day of a moment; an empty cell for null.</summary>
     public void Day(Timestamp? moment, LedgerCalendar calendar) =>
         csv.Write(moment is { } time ? calendar.DayOf(time).ToString("O", CultureInfo.InvariantCulture) : null);
+
+    // A spreadsheet that splits only at semicolons or tabs takes the quotes after a comma for text. So it begins a cell at each of these
+    // characters, even within a quoted text.
+    [GeneratedRegex("""[;\t\r\n](?="*[=+\-@])""")]
+    private static partial Regex SeparatorBeforeFormula();
 }

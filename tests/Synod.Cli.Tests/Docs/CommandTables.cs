@@ -5,7 +5,7 @@ namespace Synod.Cli.Tests;
 /// <summary>The commands and options of docs/reference/cli.md, from the parser's own definitions.</summary>
 internal sealed class CommandTables
 {
-    private static readonly string[] ListOptions = ["--period", "--effective-from", "--effective-before", "--csv", "--output"];
+    private static readonly string[] ListOptions = ["--period", "--effective-from", "--effective-before", "--csv", "--output", "--bom"];
 
     private readonly RootCommand _root;
     private readonly Option[] _common;

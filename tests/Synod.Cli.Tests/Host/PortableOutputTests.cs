@@ -48,6 +48,25 @@ public sealed class PortableOutputTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("journal")]
+    [InlineData("balances")]
+    [InlineData("transaction list --limit 1")]
+    [InlineData("account list")]
+    [InlineData("account entries customers:42")]
+    [InlineData("account history customers:42")]
+    [InlineData("statement show customers:42 --period 2020")]
+    [InlineData("grant list")]
+    public async Task A_CSV_begins_with_a_byte_order_mark_on_request(string list)
+    {
+        var plain = await _server.RunAsync(list + " --csv");
+        var marked = await _server.RunAsync(list + " --bom");
+        await _server.RunAsync($"{list} --bom -o {_scratch["rows.csv"]}");
+
+        Assert.Equal(new CliRun(ExitCode.Ok, '\uFEFF' + plain.Out, plain.Error), marked);
+        Assert.Equal([0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(plain.Out)], await File.ReadAllBytesAsync(_scratch["rows.csv"]));
+    }
+
+    [Theory]
     [InlineData("--ledger missing", ExitCode.Refused)]
     [InlineData("--json", ExitCode.Usage)]
     public async Task A_list_that_fails_leaves_the_older_CSV_file(string option, ExitCode code)

@@ -54,6 +54,8 @@ public class CsvTests
     [InlineData("-1+1", "\"'-1+1\"")]
     [InlineData("+cmd", "\"'+cmd\"")]
     [InlineData("1=1", "1=1")]
+    [InlineData("Order 17;=6*7;", "\"Order 17;'=6*7;\"")]
+    [InlineData("Order 17; -5%", "\"Order 17; -5%\"")]
     public async Task User_text_never_becomes_a_formula(string reference, string cell)
     {
         await using var host = await StartAsync();
@@ -66,17 +68,38 @@ public class CsvTests
     }
 
     [Theory]
-    [InlineData("\t=1", "\"'\t=1\"")]
-    [InlineData("\r=1", "\"'\r=1\"")]
-    [InlineData("\n=1", "\"'\n=1\"")]
+    [InlineData("\t=1", "\"'\t'=1\"")]
+    [InlineData("\r=1", "\"'\r'=1\"")]
+    [InlineData("\n=1", "\"'\n'=1\"")]
     [InlineData("a\r\nb", "\"a\r\nb\"")]
     [InlineData("a,\"é\"", "\"a,\"\"é\"\"\"")]
+    [InlineData("a;b", "\"a;b\"")]
+    [InlineData("a\tb", "\"a\tb\"")]
+    [InlineData("a;;+1\t-1\r\n@b", "\"a;;'+1\t'-1\r\n'@b\"")]
+    [InlineData("a;\"=1", "\"a;'\"\"=1\"")]
     [InlineData(null, "")]
     public void Text_in_any_column_is_guarded(string? text, string cell)
     {
         var table = new CsvTable<string?>(("text", (cells, row) => cells.Text(row)), ("n", (cells, _) => cells.Number(-1)));
 
         Assert.Equal($"text,n\r\n{cell},-1\r\n", Encoding.UTF8.GetString(table.Write([text]).Span));
+    }
+
+    [Theory]
+    [InlineData("a;=6*7;")]
+    [InlineData("a;\"=6*7")]
+    [InlineData("a\t-1\n@b;+1")]
+    public async Task Metadata_starts_no_formula_and_reads_back_exactly(string value)
+    {
+        await using var host = await StartAsync();
+        await PayAsync(host, "t", $"\"metadata\":{{\"note\":{JsonSerializer.Serialize(value)}}}");
+
+        var line = (await LinesAsync(host, Bank + "/transactions"))[1];
+        var json = line[line.IndexOf('{', StringComparison.Ordinal)..(line.LastIndexOf('}') + 1)];
+        var pairs = JsonSerializer.Deserialize<Dictionary<string, string>>(json.Replace("\"\"", "\"", StringComparison.Ordinal));
+
+        Assert.Equal(value, pairs!["note"]);
+        Assert.DoesNotContain(line.Split(';', '\t', '\n'), cell => cell.TrimStart('"') is ['=' or '+' or '-' or '@', ..]);
     }
 
     [Fact]
