@@ -5,6 +5,7 @@ import { root } from './address.js';
 import { ask, path, withQuery } from './api.js';
 import { assetsOf } from './assets.js';
 import { h, isAbort, put } from './dom.js';
+import { fold } from './fold.js';
 import { amount, dateAndTime, namesAsset, parseMoney, splitMoney } from './format.js';
 import { namesOf } from './lookup.js';
 import { foldSteps, readHeadline, titleOf } from './orders.js';
@@ -135,7 +136,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
     /** @type {Api.AccountList} */
     const page = await ask(withQuery(path(ledger, 'accounts'), { ...filter, limit: EACH }), signal);
     const found = page.accounts.map(({ id, balance, asset, metadata }) => {
-      const value = Object.values(metadata ?? {}).find(one => one.toUpperCase().includes(text.toUpperCase()));
+      const value = Object.values(metadata ?? {}).find(one => fold(one).includes(fold(text)));
       return { href: path(ledger, 'accounts', id), name: value === undefined ? id : `${id} (${value})`, about: amount(balance, asset) };
     });
     const all = { href: withQuery(path(ledger, 'accounts'), filter), name: `All accounts with ‘${text}’ …` };
@@ -164,7 +165,7 @@ function questionsOf({ ledger: books, rights }, text, signal) {
     return (await Promise.all(amounts.slice(0, MOST_ASSETS).map(({ asset, minor }) => searchFor(asset, minor)))).flat();
   };
   const isId = ID.test(text);
-  const own = rights.accounts.filter(id => id.toLowerCase().includes(text.toLowerCase()));
+  const own = rights.accounts.filter(id => fold(id).includes(fold(text)));
   return [
     ...rights.readsAll && isId ? [transactions({ id: text })] : [],
     Promise.resolve(own.map(id => ({ href: path(ledger, 'accounts', id), name: id }))),

@@ -1578,7 +1578,7 @@ type AccountFilter struct {
 	// The value of next from the previous page.
 	Cursor string `json:"cursor,omitzero"`
 
-	// Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata.
+	// Only accounts whose id or metadata values contain this, ignoring case and accents. Results have their metadata.
 	Text string `json:"text,omitzero"`
 
 	// Pairs that the metadata must have.
@@ -1787,7 +1787,7 @@ type TransactionFilter struct {
 	// Only the transaction with this id. Repeat it for several.
 	ID []string `json:"id,omitzero"`
 
-	// Only transactions whose id, reference or metadata values contain this, in upper or lower case.
+	// Only transactions whose id, reference or metadata values contain this, ignoring case and accents.
 	Search string `json:"search,omitzero"`
 
 	// Only transactions with this reference.

@@ -1,10 +1,12 @@
 // The rules that hold on every screen.
 
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { fold } from '../fold.js';
 import { has, longPromise, promise } from './harness.js';
 import { flawsOf, screens } from './screens.js';
 import { plain } from './users.js';
-import { locked, newLedger, open, read } from './world.js';
+import { locked, newLedger, open, read, search } from './world.js';
 
 // pictures.js checks the other two combinations as well.
 for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
@@ -38,6 +40,38 @@ promise('a second visit asks for no file again, but a file under another build�
 
   const { status, headers } = await fetch(`${front.url}/console/build/other/console/app.js`);
   assert.deepEqual([status, headers.get('Cache-Control')], [200, 'no-cache']);
+});
+
+promise('a semicolon or a tab starts no formula in a download', async ({ visit }) => {
+  const [pay, page] = [await newLedger('cells'), await visit(open)];
+  await pay('order', '1', { reference: 'Café;=6*7' });
+  await read(page, '/ledgers/cells/transactions');
+  has(await plain(page).download('Download CSV'), ',"Café;\'=6*7",');
+
+  await open.send('POST', '/ledgers/cells/accounts', { id: 'bank', asset: 'EUR/2', normalSide: 'debit' });
+  await read(page, '/ledgers/cells/reconcile');
+  await plain(page).choose('cells.csv', 'Date,Text,Amount,Currency\n2025-04-13,"Café;=6*7;""@a; -5",-1.00,EUR\n');
+  has(await plain(page).download('Download CSV'), '"-1.00"', '"Café;\'=6*7;\'""@a; -5"');
+});
+
+promise('the search ignores case and accents, and shows the name that it found', async ({ visit }) => {
+  const [pay, page] = [await newLedger('accents'), await visit(open)];
+  await pay('bread', '1', { metadata: { payee: 'ΦΟΥΡΝΟΣ' } });
+  await open.send('PATCH', '/ledgers/accents/accounts/ada', { metadata: { name: 'Ada Işık' } });
+  await read(page, '/ledgers/accents');
+  has(await search(page, 'isik'), 'ada (Ada Işık)');
+  has(await search(page, 'φούρνος'), 'bread');
+});
+
+promise('the console folds each character as the service does', async () => {
+  const table = await readFile(new URL('../../../src/Synod.Runtime/Results/FoldingTable.Entries.cs', import.meta.url), 'utf8');
+  const textOf = hex => String.fromCodePoint(...hex.split('+').filter(Boolean).map(code => parseInt(code, 16)));
+
+  // This Node.js may know fewer characters than the one that wrote the table.
+  const known = [...table.matchAll(/ ([\dA-F]+):([\dA-F+]*)/g)].map(([, from, to]) => [textOf(from), textOf(to)])
+    .filter(pair => !/\p{Cn}/u.test(pair.join('')));
+  assert.ok(known.length > 8000);
+  assert.deepEqual(known.filter(([from, to]) => fold(from) !== to), []);
 });
 
 promise('users’ text stays text, and makes no link', async ({ visit, frontOf }) => {

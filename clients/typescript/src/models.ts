@@ -1283,7 +1283,7 @@ export interface AccountFilter {
   limit?: number;
   /** The value of next from the previous page. */
   cursor?: string;
-  /** Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata. */
+  /** Only accounts whose id or metadata values contain this, ignoring case and accents. Results have their metadata. */
   text?: string;
   /** Pairs that the metadata must have. */
   metadata?: Record<string, string>;
@@ -1447,7 +1447,7 @@ export interface ReceiptQuery {
 export interface TransactionFilter {
   /** Only the transaction with this id. Repeat it for several. */
   id?: readonly string[];
-  /** Only transactions whose id, reference or metadata values contain this, in upper or lower case. */
+  /** Only transactions whose id, reference or metadata values contain this, ignoring case and accents. */
   search?: string;
   /** Only transactions with this reference. */
   reference?: string;

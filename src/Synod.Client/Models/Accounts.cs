@@ -116,7 +116,7 @@ public sealed record AccountSummary(
 /// <summary>A filter for accounts. An account must match all conditions that are set.</summary>
 public sealed record AccountQuery
 {
-    /// <summary>A text that the id or a value of the newest metadata contains, in upper or lower case; null for any.</summary>
+    /// <summary>A text that the id or a value of the newest metadata contains, ignoring case and accents; null for any.</summary>
     public string? Text { get; init; }
 
     /// <summary>Pairs that the newest metadata must contain.</summary>

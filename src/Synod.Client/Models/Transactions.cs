@@ -191,7 +191,7 @@ public sealed record TransactionQuery
     public IReadOnlyList<TransactionId>? Ids { get; init; }
 
     /// <summary>
-    /// A text that the id, the reference or a value of the newest metadata contains, in upper or lower case; null for any.
+    /// A text that the id, the reference or a value of the newest metadata contains, ignoring case and accents; null for any.
     /// </summary>
     public string? Search { get; init; }
 

@@ -42,7 +42,7 @@ internal sealed record QueryDoc(
         "search", "Only accounts whose ids contain this, in upper or lower case.", Pattern: Patterns.Prefix);
 
     public static QueryDoc Text { get; } = new(
-        "text", "Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata.");
+        "text", "Only accounts whose id or metadata values contain this, ignoring case and accents. Results have their metadata.");
 
     public static QueryDoc AccountPair { get; } = new(
         "metadata." + Key, "Only accounts whose metadata has this value under KEY.");
@@ -54,7 +54,7 @@ internal sealed record QueryDoc(
     [
         new("id", "Only the transaction with this id. Repeat it for several.", MaxTimes: TransactionFilter.MaxIds,
             Pattern: Patterns.Id),
-        new("search", "Only transactions whose id, reference or metadata values contain this, in upper or lower case."),
+        new("search", "Only transactions whose id, reference or metadata values contain this, ignoring case and accents."),
         new("reference", "Only transactions with this reference."),
         new("originalReference", "Only captures and refunds whose original transaction has this reference."),
         new("partOf", "Only the captures of this pending transaction.", Pattern: Patterns.Id),

@@ -11,7 +11,7 @@ public sealed record AccountFilter(string Prefix, Asset? Asset)
     public string Search { get; init; } = "";
 
     /// <summary>
-    /// Only accounts that contain this text in their id or in a value of their newest metadata, ignoring case; empty for any.
+    /// Only accounts that contain this text in their id or in a value of their newest metadata, ignoring case and accents; empty for any.
     /// </summary>
     public string Text { get; init; } = "";
 

@@ -27,14 +27,24 @@ public sealed record TransactionFilter
     /// <summary>The maximum length of <see cref="Search"/>, in characters.</summary>
     public const int MaxSearch = 256;
 
+    private readonly SearchText _search = new("");
+
     /// <summary>Only the transactions with these ids; null for any. An unknown id finds nothing.</summary>
     public ValueList<TransactionId>? Ids { get; init; }
 
     /// <summary>
-    /// Only transactions that contain this text in their id, their reference or a value of their newest metadata, ignoring case; empty for
-    /// any.
+    /// Only transactions that contain this text in their id, their reference or a value of their newest metadata, ignoring case and
+    /// accents; empty for any.
     /// </summary>
-    public string Search { get; init; } = "";
+    public string Search
+    {
+        get;
+        init
+        {
+            field = value;
+            _search = new SearchText(value);
+        }
+    } = "";
 
     /// <summary>Only transactions with this reference, which the client gave them; empty for any.</summary>
     public Reference Reference { get; init; }
@@ -126,8 +136,8 @@ public sealed record TransactionFilter
         && (Reversed is null || Reversed == view.Reversals.Count > 0)
         && Metadata.Pairs.All(pair => view.Metadata?.Pairs.Contains(pair) == true)
         && !Without.Any(key => view.Metadata?.Has(key) == true)
-        && (Search.Length == 0 || HasSearch(view.Creation.Id.Value) || HasSearch(view.Creation.Reference.Value)
-            || view.Metadata?.Pairs.Any(pair => HasSearch(pair.Value)) == true);
+        && (Search.Length == 0 || _search.IsIn(view.Creation.Id.Value) || _search.IsIn(view.Creation.Reference.Value)
+            || view.Metadata?.Pairs.Any(pair => _search.IsIn(pair.Value)) == true);
 
     // Adds up the net debits of the accounts that lose money, so money that only passes through an account counts once.
     private static BigInteger SumOf(IEnumerable<Transfer> transfers)
@@ -141,8 +151,6 @@ public sealed record TransactionFilter
 
         return debits.Values.Where(net => net.Sign > 0).Aggregate(BigInteger.Zero, BigInteger.Add);
     }
-
-    private bool HasSearch(string text) => text.Contains(Search, StringComparison.OrdinalIgnoreCase);
 
     private bool Fits(TransferList transfers, ValueList<Asset>? assets) =>
         ((Account is null && Asset is null && MinAmount is null && MaxAmount is null)

@@ -1639,7 +1639,7 @@ class AccountFilter(TypedDict, total=False):
     cursor: str | None
     """The value of next from the previous page."""
     text: str | None
-    """Only accounts whose id or metadata values contain this, in upper or lower case. Results have their metadata."""
+    """Only accounts whose id or metadata values contain this, ignoring case and accents. Results have their metadata."""
     metadata: Mapping[str, str] | None
     """Pairs that the metadata must have."""
     match: str | None
@@ -1815,7 +1815,7 @@ class TransactionFilter(TypedDict, total=False):
     id: list[str] | None
     """Only the transaction with this id. Repeat it for several."""
     search: str | None
-    """Only transactions whose id, reference or metadata values contain this, in upper or lower case."""
+    """Only transactions whose id, reference or metadata values contain this, ignoring case and accents."""
     reference: str | None
     """Only transactions with this reference."""
     original_reference: str | None

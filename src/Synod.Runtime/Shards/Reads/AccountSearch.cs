@@ -15,7 +15,7 @@ internal sealed class AccountSearch(
     /// <summary>The most accounts that one request checks in memory, which is much cheaper than reading them.</summary>
     public const int MaxSearched = 100 * ShardReads.MaxLookedAt;
 
-    private readonly string _upperText = filter.Text.ToUpperInvariant();
+    private readonly SearchText _search = new(filter.Text);
     private readonly TrigramFilter _text = TrigramFilter.Of([filter.Text]);
     private readonly TrigramFilter _pairs = TrigramFilter.Of(filter.Metadata);
 
@@ -94,7 +94,7 @@ internal sealed class AccountSearch(
         }
 
         var position = account.Change?.MetadataIndex ?? account.OpenedAt;
-        var isTextInId = accounts.IdContains(place, filter.Text);
+        var isTextInId = accounts.IdContains(place, _search.Folded);
         if (shard.MetadataFilters.Find(place, position) is not { } known)
         {
             return new Candidate(place, position, isTextInId, IsLikely: isTextInId && filter.Metadata.IsEmpty, usages);
@@ -137,8 +137,7 @@ internal sealed class AccountSearch(
         }
     }
 
-    // Upper-cases the value in the same way as TrigramFilter, so that a search gives the same result with and without Bloom filters.
-    private bool HasText(KeyValuePair<string, string> pair) => pair.Value.ToUpperInvariant().Contains(_upperText, StringComparison.Ordinal);
+    private bool HasText(KeyValuePair<string, string> pair) => _search.IsIn(pair.Value);
 
     /// <summary>An account whose metadata has to be read.</summary>
     /// <param name="Place">The account's number, counted in the order in which the shard's accounts were opened.</param>

@@ -68,8 +68,8 @@ internal sealed class MetadataFilters
 }
 
 /// <summary>
-/// A Bloom filter of 512 bits for substring searches. Texts are upper-cased, and every sequence of three consecutive UTF-8 bytes sets one
-/// bit.
+/// A Bloom filter of 512 bits for substring searches. Texts are folded as by <see cref="SearchText"/>, and every sequence of three
+/// consecutive UTF-8 bytes sets one bit.
 /// </summary>
 [InlineArray(Words)]
 internal struct TrigramFilter
@@ -88,7 +88,7 @@ internal struct TrigramFilter
         {
             // Every text sets bit 0, so that a search for one or two letters still skips the accounts without metadata.
             filter[0] |= 1;
-            var bytes = Encoding.UTF8.GetBytes(text.ToUpperInvariant());
+            var bytes = Encoding.UTF8.GetBytes(SearchText.Fold(text));
             for (var i = 2; i < bytes.Length; i++)
             {
                 // Fibonacci hashing: the top nine bits of the product.

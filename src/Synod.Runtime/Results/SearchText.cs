@@ -1,0 +1,38 @@
+using System.Text;
+
+namespace Synod.Runtime;
+
+/// <summary>
+/// A text to search for, ignoring case and accents (docs/reference/api/README.md, "Text search"). Folded texts are never stored, so the
+/// folding may change in any release.
+/// </summary>
+internal readonly record struct SearchText
+{
+    public SearchText(string text) => Folded = Fold(text);
+
+    /// <summary>The text as <see cref="Fold"/> returns it.</summary>
+    public string Folded { get; }
+
+    /// <summary>Returns a text in capitals, without accents and invisible characters.</summary>
+    public static string Fold(string text)
+    {
+        if (Ascii.IsValid(text))
+        {
+            return text.ToUpperInvariant();
+        }
+
+        var folded = new StringBuilder(text.Length);
+        Span<char> units = stackalloc char[2];
+        foreach (var character in text.EnumerateRunes())
+        {
+            folded.Append(FoldingTable.Find(character) is { } other ? other.AsSpan() : units[..character.EncodeToUtf16(units)]);
+        }
+
+        return folded.ToString();
+    }
+
+    /// <summary>True if <paramref name="text"/> contains this text. For ASCII it allocates nothing.</summary>
+    public bool IsIn(string text) => Ascii.IsValid(text)
+        ? text.Contains(Folded, StringComparison.OrdinalIgnoreCase)
+        : Fold(text).Contains(Folded, StringComparison.Ordinal);
+}
