@@ -10,9 +10,7 @@ internal static class TransactionListCommand
     {
         var ids = MetadataOption.CreateKeys("--id", "Only the transactions with these ids.");
         ids.HelpName = "ID";
-        var search = Parsed.Option(
-            "--search", "TEXT", "Only transactions whose id, reference or metadata has this text, ignoring case and accents.",
-            text => text);
+        var search = Parsed.Option("--search", "TEXT", "Only transactions whose id, reference or metadata has this text.", text => text);
         var reference = Parsed.Option("--reference", "TEXT", "Only transactions with this reference.", Reference.Parse);
         var original = Parsed.Option(
             "--original-reference", "TEXT", "Only captures and refunds whose original transaction has this reference.", Reference.Parse);

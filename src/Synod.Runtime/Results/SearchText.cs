@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Synod.Runtime;
@@ -8,6 +9,8 @@ namespace Synod.Runtime;
 /// </summary>
 internal readonly record struct SearchText
 {
+    private const int MaxOnStack = 1024;
+
     public SearchText(string text) => Folded = Fold(text);
 
     /// <summary>The text as <see cref="Fold"/> returns it.</summary>
@@ -31,8 +34,13 @@ internal readonly record struct SearchText
         return folded.ToString();
     }
 
-    /// <summary>True if <paramref name="text"/> contains this text. For ASCII it allocates nothing.</summary>
-    public bool IsIn(string text) => Ascii.IsValid(text)
-        ? text.Contains(Folded, StringComparison.OrdinalIgnoreCase)
-        : Fold(text).Contains(Folded, StringComparison.Ordinal);
+    /// <summary>True if <paramref name="text"/> contains this text.</summary>
+    public bool IsIn(string text)
+    {
+        // A scan calls this for every value. Short ASCII, the usual case, is folded on the stack.
+        Span<char> upper = stackalloc char[Math.Min(text.Length, MaxOnStack)];
+        return Ascii.ToUpper(text, upper, out _) == OperationStatus.Done
+            ? upper.IndexOf(Folded.AsSpan()) >= 0
+            : Fold(text).Contains(Folded, StringComparison.Ordinal);
+    }
 }

@@ -39,6 +39,12 @@ public class SearchTextTests
             select $"U+{character.Value:X4}");
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1021)]
+    [InlineData(1022)]
+    public void The_end_of_a_long_text_is_searched(int before) => Assert.True(new SearchText("ADA").IsIn(new string('x', before) + "ada"));
+
     [Fact]
     public void A_search_of_ASCII_allocates_nothing()
     {
