@@ -70,7 +70,7 @@ public class UsageTests
     [InlineData("account delete x", "Did you mean 'synod account change --status closed'?")]
     [InlineData("ledger show --ledger bank", "Unknown option --ledger. Give NAME directly after 'show'.")]
     [InlineData("ledger list -l 5", "Unknown option -l. Did you mean --limit?")]
-    [InlineData("chart draw", "Unknown command 'synod chart draw'. Use set or show.")]
+    [InlineData("chart draw", "Unknown command 'synod chart draw'. Use set, show or release.")]
     [InlineData("refund --ledger bank --id r", "Missing REVERSED: The id of the posted transaction")]
     [InlineData("refund t --ledger bank", "Missing --id ID: The id of the new")]
     [InlineData("ledger create bank --shards", "--shards needs a value: The number of shards.")]

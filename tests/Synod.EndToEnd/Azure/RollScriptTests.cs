@@ -200,8 +200,8 @@ public sealed class RollScriptTests
     }
 
     [TheoryIf(Has.Linux)]
-    [InlineData("https://blobs.test", "", "Starting silo-0")]
-    [InlineData("https://blobs.test", "index", "Starting silo-0")]
+    [InlineData("https://blobs.test", "", "Creating the store")]
+    [InlineData("https://blobs.test", "index", "Creating the store")]
     [InlineData("", "", "The index is on the silos' own disks")]
     public async Task An_index_that_is_not_in_blobs_gets_a_notice(string blobs, string share, string firstLine)
     {

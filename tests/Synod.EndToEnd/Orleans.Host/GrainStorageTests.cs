@@ -19,6 +19,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
     private const Has Both = Has.Azurite | Has.Postgres;
 
     private static readonly GrainId Ada = Wallet("ada");
+    private static readonly string[] Infixes = ["/", "_", "\\", "#", "?", "%2F", "\0", "\u0085", "😀"];
 
     private readonly Stack<IAsyncDisposable> _owned = new();
     private GrainBackend _server = null!;
@@ -302,7 +303,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
             from length in lengths
             let stem = new string(random.GetItems<char>(Letters, length))
             let cut = random.Next(length + 1)
-            from infix in new[] { "/", "_", "\\", "#", "?", "%2F", "\0", "\u0085", "😀" }
+            from infix in Infixes
             select stem.Insert(cut, infix) + "z";
         return [.. single.Concat(families).Distinct().Select(Wallet), GrainId.Create("wallet_k", "x"), Wallet("k_x")];
     }

@@ -151,7 +151,7 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
             "", ["--machines", "127.0.0.1,127.0.0.2,127.0.0.3", "--key", _scratch["signing.key"], "--data", _scratch.Data]));
 
         Assert.Equal(1, exitCode);
-        Assert.Contains("--machines cannot run an application's grains, such as Synod.HostedApp.LedgerGrain", error);
+        Assert.Contains("--machines cannot run an application's grains, such as Synod.HostedApp.InboxGrain", error);
         Assert.Empty(Directory.GetFileSystemEntries(_scratch.Root));
     }
 

@@ -138,7 +138,9 @@ public sealed class SubscriptionWarningTests
             : silo.AddSynodSubscription<IBatchWatcher>("tenant-1", OfWallets);
         await tenants.StartSiloAsync();
 
-        var late = await Eventually.ReadAsync(ListAsync, one => one is { LagSeconds: >= 3_600, LedgersBehind: 1 });
+        // The second tenant is behind too, until its one call is made.
+        var late = await Eventually.ReadAsync(
+            ListAsync, one => one is { LagSeconds: >= 3_600, LedgersBehind: 1, Ledgers: [var only] } && only.Ledger == Tenant(1));
         Assert.Equal((name, "behind", null), (late.Name, late.Status, late.Problem));
         Assert.Equal([new(Tenant(1), "behind", late.LagSeconds)], late.Ledgers);
         await Eventually.ReadAsync(ReadWarningsAsync, text => text.Contains("behind the ledger 'tenant-1'", StringComparison.Ordinal));
