@@ -34,7 +34,7 @@ public class LayerTests
         ],
         ["Synod.Server.Shared"] = ["Tokens", "Telemetry", "."],
         ["Synod.Server"] = ["Consortium", "."],
-        ["Synod.Orleans.Host"] = ["Nodes", "Applications", "."],
+        ["Synod.Orleans.Host"] = ["Nodes", "Applications", "GrainStorage", "."],
         ["Synod.Cli"] = ["Host", "Import", "Audit", "Stores", "Backup", "Mirror", "Relay", "Bench", "Commands", "."],
     };
 

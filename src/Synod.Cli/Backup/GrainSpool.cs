@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Text;
+using Synod.Hosting;
 using Synod.Silo;
 
 namespace Synod.Cli;
@@ -23,7 +24,7 @@ internal sealed class GrainSpool : IDisposable
     public long Reminders { get; private set; }
 
     /// <summary>The finished parts, as a backup stores them.</summary>
-    public IEnumerable<byte[]> Parts => Enumerable.Range(0, _parts).Select(number => File.ReadAllBytes(PathOf(number)));
+    public IEnumerable<byte[]> Parts => Enumerable.Range(0, _parts).Select(number => SharedFile.ReadAllBytes(PathOf(number)));
 
     /// <summary>The rows of the finished parts.</summary>
     public IEnumerable<GrainRow> Rows => Parts.SelectMany(Decode);

@@ -16,7 +16,7 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
     public async Task BackUpAsync()
     {
         _newestBackup = files[$"backup-{++_backups}"];
-        await Books.RunAsync(site.Url, ["backup", "-o", _newestBackup, .. site.Location]);
+        await Books.RunAsync(site.Url, ["backup", "-o", _newestBackup, "--key-kept-elsewhere", .. site.Location]);
     }
 
     /// <summary>Moves the running service to a new place, without a loss.</summary>

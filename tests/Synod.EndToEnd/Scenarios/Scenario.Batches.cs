@@ -53,8 +53,9 @@ public partial class Scenario
 
         var done = await BatchAsync(bank, "atomic", undo, Submit(Payment("my:2", 40))).Is(200, "failed=0", "results.*.status=201 201");
         Assert.Single(done.At("results.*.height").Distinct());
-        await BatchAsync(bank, "atomic", undo, Submit(Payment("my:3", 1))).Is(200, "results.*.status=200 201");
-        await bank.GetAsync(Ada).Is(200, "balance=41");
+        await BatchAsync(bank, "atomic", undo, Submit(Payment("my:2", 40))).Is(200, "results.*.status=200 200");
+        await BatchAsync(bank, "atomic", undo, Submit(Payment("my:3", 1))).Refuses("409 transaction-conflict");
+        await bank.GetAsync(Ada).Is(200, "balance=40");
     });
 
     [ContractFact]
