@@ -28,7 +28,7 @@ public sealed class RefusalAdviceTests : IAsyncLifetime, IDisposable
         var late = await RefusalAsync($"{Raise} later");
 
         Assert.All([soon, late], refusal => Assert.Matches("^(?!.*new id).*its first attempt has succeeded", refusal));
-        await DoAsync($"{Raise} order");
+        Assert.Contains("was replaced by 'later'", await RefusalAsync($"{Raise} order"), Ordinal);
         Assert.Contains("Use a new id", await RefusalAsync($"{Order} --id raise --amount 31.00 --pending 2h --replaces later"), Ordinal);
         Assert.Contains("later", (await DoAsync("transaction list --reference T1 --status pending")).Out, Ordinal);
     }
