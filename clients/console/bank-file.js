@@ -19,6 +19,11 @@ export const bankFileZone = take => dropZone(`Drop a bank file here: CSV, Excel,
 /** @param {string | null | undefined} text */
 export const warning = text => text && h('div.note.warning', h('strong', 'Warning'), h('p', text));
 
+/** @param {Api.ImportPreview} plan */
+export const confirmation = ({ summary }) => summary && h('div.note.warning', h('strong', 'Is this what the file should book?'),
+  h('ul', summary.map(line => h('li', h('bdi', line)))),
+  h('p', 'Nothing proves this new mapping. Enter the bank’s closing balance below, or confirm the mapping by importing.'));
+
 /**
  * @param {Page} page
  * @param {'imports' | 'reconciliations'} kind

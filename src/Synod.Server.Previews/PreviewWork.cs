@@ -33,7 +33,7 @@ internal sealed class PreviewWork(
     private readonly LedgerLines _source = new(client, ledger.Name, cancel);
 
     public static PreviewKind OfImport { get; } = new(
-        "/v1/ledgers/{ledger}/imports/preview", [Compare, AllowSimilar, Effective, .. ControlTotals.Options],
+        "/v1/ledgers/{ledger}/imports/preview", [Compare, AllowSimilar, Effective, Confirmation.Yes, .. ControlTotals.Options],
         (work, file, map) => work.ImportAsync(file, map));
 
     public static PreviewKind OfReconciliation { get; } = new(

@@ -3,7 +3,7 @@
 
 import { areLimited, COUNTING, pastLimits } from '../actions/past-limits.js';
 import { ask, path, Problem, send } from '../api.js';
-import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
+import { bankFileZone, confirmation, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
 import { choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { dateField } from '../fields.js';
 import { amount, count, counted, date, today } from '../format.js';
@@ -49,8 +49,9 @@ export function importing(page) {
  */
 function preview(page, result, file, input, notice) {
   const { answers, allowed, control } = input;
+  // The page shows what a new mapping would book, and the user confirms that with the main button.
   /** @type {Promise<Api.ImportPreview>} */
-  const asked = previewOf(page, 'imports', file, [...partsOf(input), ['compare', 'true']]);
+  const asked = previewOf(page, 'imports', file, [...partsOf(input), ['compare', 'true'], ['yes', 'true']]);
   /** @type {{edited: import('../bank-file.js').Edited, control: () => Control | undefined}} */
   const typed = { edited: () => null, control: () => control };
 
@@ -101,7 +102,7 @@ function preview(page, result, file, input, notice) {
     const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
     const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null));
     const counting = await countingBox(page, plan, input.countsLimits);
-    return [obstacles(plan, reconcile, allow), verdicts, planned(page, plan, { refresh, revoke }, notice, counting)];
+    return [obstacles(plan, reconcile, allow), confirmation(plan), verdicts, planned(page, plan, { refresh, revoke }, notice, counting)];
   }
 
   put(result,

@@ -20,6 +20,7 @@ internal sealed class ImportCommand
     private readonly SharedOptions _answers = new([.. AnswerOption.All.Except([AnswerOption.Encoding])], "With --suggest: ");
     private readonly Option<string> _encoding = EncodingOption();
     private readonly SharedOptions _figures = new(ControlTotals.Options, "");
+    private readonly Option<bool> _yes = new("--yes") { Description = "Confirm what a new mapping books, if no figure proves it." };
     private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
     private readonly Option<bool> _allowSimilar = new("--allow-similar")
     {
@@ -46,6 +47,7 @@ internal sealed class ImportCommand
             import._file,
             import._map,
             import._suggest,
+            import._yes,
             import._encoding,
             options.OptionalLedger,
             import._batch,
@@ -113,8 +115,11 @@ internal sealed class ImportCommand
             answers = [.. answers, (AnswerOption.Encoding, encoding)];
         }
 
-        var (suggestion, run) = await input.SuggestAsync(new(answers), session.Host.Clock.GetUtcNow());
-        var control = run is null ? null : await CheckFiguresAsync(session, input, MapVersion2.Read(suggestion.Document));
+        var (suggestion, run) = await input.SuggestAsync(new(answers), session.Host.Clock.GetUtcNow(), new(_figures.GivenIn(session)));
+        var control = run is null
+            ? null
+            : await CheckFiguresAsync(session, input, MapVersion2.Read(suggestion.Document), needsProof: false);
+        suggestion = suggestion.ConfirmedBy(control ?? run, session.Get(_yes));
         var report = run is null ? null : ReportOf(session, run.Tally, run.Warning, (control ?? run).Checks, run.Target, TimeSpan.Zero);
         var result = new SuggestReport(path, mapPath, [.. suggestion.Questions.Select(q => q.Text)], suggestion.Questions, report);
         output.Stream.Write(Encoding.UTF8.GetBytes(MapText.Write(suggestion)));
@@ -133,7 +138,7 @@ internal sealed class ImportCommand
 
             foreach (var question in suggestion.Questions)
             {
-                session.Host.Out.WriteLine($"open: {question.Text}");
+                session.Host.Out.WriteLine($"open: {Describe(question)}");
             }
 
             session.Host.Out.WriteLine(suggestion.Questions.Count == 0
@@ -152,12 +157,12 @@ internal sealed class ImportCommand
         var map = ReadMap(mapPath, path, session.Get(_encoding)).Map;
         using var input = await ImportFile.OpenAsync(path, session.Cancel);
         using var report = session.Get(_report) is { } name ? new RefusalReport(OutputFile.Create(name, path, mapPath)) : null;
-        await using var file = await input.ReadAsync(map);
+        await using var file = await input.ReadWholeAsync(map);
         Warn(session, file.Warning);
         var tally = new ImportTally(report is null ? null : report.Write);
         var dryRun = session.Get(_dryRun) ? new DryRun() : null;
         var target = dryRun ?? await TargetAsync(session, map, file, input.Scratch);
-        var control = await CheckFiguresAsync(session, input, map);
+        var control = await CheckFiguresAsync(session, input, map, needsProof: dryRun is null && !session.Get(_yes));
         var importer = new Importer(map, target, tally, new LineIds(input.Scratch), session.Get(_batch));
         var started = session.Host.Clock.GetTimestamp();
         IReadOnlyList<AccountCheck> checks;
@@ -192,15 +197,27 @@ internal sealed class ImportCommand
         return tally.Refused > 0 ? ExitCode.LinesRefused : ExitCode.Ok;
     }
 
-    // Checks the control totals in a dry run of their own; null if none is given. Only a closing balance needs the ledger.
-    private async Task<Rehearsal?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map)
+    private static string Describe(OpenQuestion question) => string.Join("\n  ", [question.Text, .. question.Summary ?? []]);
+
+    // Checks the control totals in a dry run, and whether it proves a new mapping; null if neither is needed.
+    private async Task<Rehearsal?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map, bool needsProof)
     {
-        if (_figures.GivenIn(session) is not [_, ..] given)
+        var given = _figures.GivenIn(session);
+        if (given.Length == 0 && !(needsProof && map.IsConfirmed == false))
         {
             return null;
         }
 
-        var figures = new Choices(given);
+        var run = await RehearseAsync(session, input, map, new Choices(given));
+        return needsProof && run.Confirmation is { } question
+            ? throw CliException.Usage(
+                $"{Describe(question)}\nNothing was sent. With --suggest, the mapping keeps your answer for later files.")
+            : run;
+    }
+
+    // Only a closing balance needs the ledger.
+    private async Task<Rehearsal> RehearseAsync(CommandSession session, ImportFile input, ImportMap map, Choices figures)
+    {
         var run = new DryRun();
         var found = figures.Of(ControlTotals.ClosingBalance) is not null && session.OptionalLedger is { } name
             ? await session.Client.FindLedgerAsync(name, session.Cancel)

@@ -63,10 +63,20 @@ internal sealed class ImportFile : IDisposable
     public Task<MappedFile> ReadAsync(ImportMap map, bool isBackwards = false) =>
         GuardAsync(() => MappedFile.OpenAsync(map, Content, Scratch, isBackwards));
 
+    /// <summary>Finds the table in the file, for an import.</summary>
+    /// <exception cref="CliException">The mapping does not account for the whole file.</exception>
+    public Task<MappedFile> ReadWholeAsync(ImportMap map) => GuardAsync(async () =>
+    {
+        var file = await MappedFile.OpenAsync(map, Content, Scratch);
+        file.EnsureAccounted();
+        return file;
+    });
+
     /// <summary>Finds a mapping for the file, and tries it on all of it unless a question is open.</summary>
     /// <exception cref="CliException">It is not a table of transactions.</exception>
-    public Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(SuggestAnswers answers, DateTimeOffset today) =>
-        GuardAsync(() => Rehearsal.SuggestAsync(Content, answers, today, Scratch));
+    public Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
+        SuggestAnswers answers, DateTimeOffset today, Choices figures) =>
+        GuardAsync(() => Rehearsal.SuggestAsync(Content, answers, today, Scratch, figures));
 
     public void Dispose()
     {

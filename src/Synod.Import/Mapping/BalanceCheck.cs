@@ -2,17 +2,16 @@ using System.Numerics;
 
 namespace Synod.Import;
 
-/// <summary>The balance of a line does not follow from the line before it.</summary>
-internal sealed class BalanceException(string message) : FormatException(message);
-
 /// <summary>
 /// Checks a table's amounts against its column of balances, and against its rows of opening and closing balances. That reveals missing or
 /// misread lines.
 /// </summary>
-/// <param name="isStrict">True if a gap in the column of balances is an error.</param>
-internal sealed class BalanceCheck(bool isStrict)
+internal sealed class BalanceCheck
 {
     private readonly Dictionary<AccountId, (BigInteger Balance, long Line, BigInteger Since, long Unproved)> _last = [];
+
+    // For each account, the row after its last line that states a balance and has no amount.
+    private readonly Dictionary<AccountId, MappedRow> _trailing = [];
     private readonly Gaps _gaps = new();
     private BigInteger _missing;
     private long _opposite;
@@ -42,17 +41,22 @@ internal sealed class BalanceCheck(bool isStrict)
         : _gaps.Warnings;
 
     /// <summary>Checks a line against the one before it of the same account.</summary>
-    /// <exception cref="BalanceException">It does not fit, and the check is strict.</exception>
     public void Take(MappedRow row)
     {
         if (row.Transaction is not null)
         {
             _sum = (_first ??= row).Account == row.Account ? _sum + row.Change : null;
             _lines++;
+            _trailing.Remove(row.Account);
             Compare(row);
         }
         else if (row.IsIgnored)
         {
+            if (row.Balance is not null)
+            {
+                _trailing[row.Account] = row;
+            }
+
             _opening ??= row.Stated?.Kind == Summary.Opening ? row : null;
             if (row.Stated?.Kind == Summary.Closing)
             {
@@ -67,9 +71,17 @@ internal sealed class BalanceCheck(bool isStrict)
         }
     }
 
-    /// <summary>Checks the sum of all lines against the opening and closing balances, unless a gap was found already.</summary>
+    /// <summary>Checks the last balances, and if there is no gap, the sum of all lines against the opening and closing balances.</summary>
     public void End()
     {
+        foreach (var row in _trailing.Values)
+        {
+            if (_last.TryGetValue(row.Account, out var last) && row.Balance != last.Balance && row.Balance != last.Balance + last.Since)
+            {
+                Compare(row);
+            }
+        }
+
         if (Misfits > 0 || _first is null || _opening is null || _closing is not var (closing, sumBefore, before) || _sum is not { } sum)
         {
             return;
@@ -130,14 +142,5 @@ internal sealed class BalanceCheck(bool isStrict)
             balance - expected, row.Asset,
             $"{(last.Line < row.Line.Number ? "before" : "after")} line {row.Line.Number.Grouped()}: its balance is "
             + $"{Gaps.Text(balance, row.Asset)}, and the lines lead to {Gaps.Text(expected, row.Asset)}");
-        if (isStrict)
-        {
-            string Text(BigInteger amount) => row.Asset.ToMajor(amount);
-            throw new BalanceException(
-                $"line {row.Line.Number.Grouped()}: the balance does not fit. "
-                + $"It is {Text(last.Balance)} after line {last.Line.Grouped()}, and this line "
-                + $"changes it by {Text(change)}, but states {Text(balance)}. The difference is {Text(balance - expected)}. Either a line "
-                + "is missing or misread, or the mapping should not have 'balance'. Set \"allowGaps\": true to make this a warning");
-        }
     }
 }

@@ -53,6 +53,15 @@ internal sealed partial class DateText
     /// <summary>The format without its time, which reads midnight as spreadsheets save it; null if it has no time, or a zone.</summary>
     public string? Day { get; }
 
+    /// <summary>The offsets that the mapping gives to names of time zones.</summary>
+    public IReadOnlyDictionary<string, TimeSpan>? Zones { get; init; }
+
+    /// <summary>Finds the moment of a date that was read from a text, which may name one of the <see cref="Zones"/>.</summary>
+    public bool TryFindMoment(string text, DateTimeOffset date, LedgerCalendar calendar, out Timestamp moment) =>
+        Zones is not null && Zones.TryGetValue(WrittenDate.Of(text).Zone, out var offset)
+            ? LedgerCalendar.OfUtc.TryFind(date.Year is > 1 and < 9999 ? date.DateTime - offset : date.DateTime, out moment)
+            : TryFindMoment(date, calendar, out moment);
+
     /// <summary>Finds the moment of a date: in its own time zone, or else in that of the ledger. False before 1970.</summary>
     public bool TryFindMoment(DateTimeOffset date, LedgerCalendar calendar, out Timestamp moment) =>
         (_hasZone ? LedgerCalendar.OfUtc : calendar).TryFind(DateTime.SpecifyKind(date.UtcDateTime, DateTimeKind.Unspecified), out moment);

@@ -42,8 +42,20 @@ internal sealed record ImportMap(
     /// <summary>How balances are written.</summary>
     public NumberText Numbers { get; init; } = new(null, 0);
 
-    /// <summary>True if a balance that does not follow from the amounts is a warning, and false if it ends the import.</summary>
+    /// <summary>True if a balance that does not follow from the amounts is a warning, and false if it stops the import.</summary>
     public bool AllowsGaps { get; init; }
+
+    /// <summary>The columns whose amounts move no money; null if all columns that the mapping does not use count as such.</summary>
+    public IReadOnlyList<string>? Unrelated { get; init; }
+
+    /// <summary>The names of the tables, sheets and kinds of records that are left out on purpose.</summary>
+    public IReadOnlyList<string> Skipped { get; init; } = [];
+
+    /// <summary>
+    /// True once figures have proved a suggested mapping, or a person has confirmed it, and false until then. Null counts as confirmed: a
+    /// person wrote the mapping, or has it in use.
+    /// </summary>
+    public bool? IsConfirmed { get; init; }
 
     /// <summary>How the lines of a journal make entries; null for a statement.</summary>
     public JournalDocument? Journal { get; init; }

@@ -91,6 +91,7 @@ internal sealed class StatementTransfers(
     [
         .. account.Columns,
         .. amount.Columns,
+        .. Kinds.Select(kinds => kinds.Column),
         .. fees.SelectMany(fee => fee.To.Columns.Concat(fee.Columns).Concat(fee.Currencies.Values)),
         .. rules.SelectMany(r => r.When.Select(w => w.Column).Concat(r.From?.Columns ?? []).Concat(r.To?.Columns ?? [])),
     ];
@@ -113,9 +114,16 @@ internal sealed class StatementTransfers(
     public IEnumerable<string> Categories =>
         rules.Where(rule => rule.When.Count > 0).SelectMany(rule => new[] { rule.From?.Literal, rule.To?.Literal }).OfType<string>();
 
-    /// <summary>True if a rule has a condition that a value of a column meets.</summary>
-    public bool HasRuleFor(string column, string value) =>
-        rules.Any(rule => rule.When.Any(condition => condition.Column == column && condition.Matches(value)));
+    /// <summary>The columns that say what kind of line it is.</summary>
+    public IReadOnlyList<KindColumn> Kinds { get; init; } = [];
+
+    /// <summary>The names of those columns, and of the one that gives the direction.</summary>
+    public IEnumerable<string> KindColumns =>
+        (amount is FlaggedAmount ? amount.Columns.Skip(1) : []).Concat(Kinds.Select(kinds => kinds.Column));
+
+    /// <summary>True if the kinds list a value of a column, or a rule has a condition that it meets.</summary>
+    public bool Explains(string column, string value) => Kinds.Any(kinds => kinds.Column == column && kinds.Lists(value))
+        || rules.Any(rule => rule.When.Any(condition => condition.Column == column && condition.Matches(value)));
 
     public LineMove? Of(LineValues line, Asset asset, out string problem)
     {
@@ -124,6 +132,8 @@ internal sealed class StatementTransfers(
             return null;
         }
 
+        var gross = change;
+        change = WithoutIncludedFee(line, asset, gross);
         var transfers = new List<Transfer>(1);
         if (!change.IsZero)
         {
@@ -144,11 +154,12 @@ internal sealed class StatementTransfers(
         var net = change;
         foreach (var fee in fees)
         {
-            if (!TryFee(fee, line, asset, change, out var taken, out problem))
+            if (!TryFee(fee, line, asset, gross, out var taken, out problem))
             {
                 return null;
             }
 
+            taken = fee.Net is not null && change != gross ? -taken : taken;
             if (!taken.IsZero)
             {
                 if (!accounts.TryName(fee.To, line, out var collector, out problem))
@@ -178,15 +189,33 @@ internal sealed class StatementTransfers(
 
         if (!amount.IsMissingIn(line) || !HasFee(line))
         {
-            return amount.TryRead(line, asset, out incoming, out problem);
+            return TryRead(amount, line, asset, out incoming, out problem);
         }
 
         // A net amount alone proves no fee: the line may be a payout.
         var net = fees.Select(fee => fee.Net).FirstOrDefault(one => one?.IsMissingIn(line) == false);
-        return net is null || net.TryRead(line, asset, out incoming, out problem);
+        return net is null || TryRead(net, line, asset, out incoming, out problem);
     }
 
     private static bool HasMoney(string cell) => cell.AsSpan().ContainsAnyInRange('1', '9');
+
+    private bool TryRead(LineAmount source, LineValues line, Asset asset, out BigInteger incoming, out string problem)
+    {
+        var isRead = source.TryRead(line, asset, out incoming, out problem);
+        for (var i = 0; i < Kinds.Count; i++)
+        {
+            incoming = Kinds[i].Direct(line, incoming);
+        }
+
+        return isRead;
+    }
+
+    // Where an outgoing line costs its gross amount, the other side gets only the net amount.
+    private BigInteger WithoutIncludedFee(LineValues line, Asset asset, BigInteger gross) =>
+        fees is [{ Net: { } net, Document.Outgoing: FeeDocument.Gross }, ..] && gross.Sign < 0
+        && TryRead(net, line, asset, out var paid, out _) && paid.Sign < 0 && paid > gross
+            ? paid
+            : gross;
 
     private bool HasFee(LineValues line) => fees.SelectMany(fee => fee.Columns).Any(column => HasMoney(line[column]));
 
@@ -225,7 +254,10 @@ internal sealed class StatementTransfers(
                 return false;
             }
 
-            if (!(fee.Net?.TryRead(line, asset, out part, out problem) ?? numbers.TryRead(line, column, asset, out part, out problem)))
+            var isRead = fee.Net is { } net
+                ? TryRead(net, line, asset, out part, out problem)
+                : numbers.TryRead(line, column, asset, out part, out problem);
+            if (!isRead)
             {
                 return false;
             }

@@ -48,7 +48,20 @@ internal sealed record MapDocument2(
     IReadOnlyList<StatusDocument>? Status,
     IReadOnlyList<JsonElement>? Ignore,
     [property: JsonRequired] IReadOnlyList<AccountDocument> Accounts,
-    IReadOnlyList<RuleDocument2>? Rules);
+    IReadOnlyList<RuleDocument2>? Rules,
+    IReadOnlyList<KindDocument>? Kinds = null,
+    IReadOnlyList<string>? Unrelated = null,
+    IReadOnlyList<string>? Skip = null,
+    bool? Confirmed = null);
+
+/// <summary>A column that says what kind of line it is, and the effect of its values.</summary>
+/// <param name="Booked">The values of lines that are booked as their amount says.</param>
+/// <param name="In">The values of lines that are incoming money, whatever their sign.</param>
+/// <param name="Out">The values of lines that are outgoing money, whatever their sign.</param>
+/// <param name="Open">True if other values are booked as their amount says, and false if they stop the import.</param>
+internal sealed record KindDocument(
+    [property: JsonRequired] string Column, IReadOnlyList<string>? Booked = null, IReadOnlyList<string>? In = null,
+    IReadOnlyList<string>? Out = null, bool Open = false);
 
 /// <summary>How the lines of a journal make entries: by columns that they share, or each by itself against a second account.</summary>
 internal sealed record JournalDocument(IReadOnlyList<string>? By = null, string? Against = null);
@@ -99,10 +112,13 @@ internal sealed record DirectionDocument(
 /// <summary>A fee beside the amount: in columns of its own, or the difference between the amount and a net amount.</summary>
 internal sealed record FeeDocument(
     [property: JsonRequired] string To, string? Column = null, IReadOnlyList<string>? More = null, string? Net = null,
-    bool Negative = false, string? Taken = null, Dictionary<string, string>? Currencies = null)
+    bool Negative = false, string? Taken = null, Dictionary<string, string>? Currencies = null, string? Outgoing = null)
 {
     /// <summary>The value of <see cref="Taken"/> that refuses lines with a fee.</summary>
     public const string Unknown = "unknown";
+
+    /// <summary>The value of <see cref="Outgoing"/> with which an outgoing line costs its gross amount, fee included.</summary>
+    public const string Gross = "gross";
 
     /// <summary>The columns whose sum is the fee, or the column of the net amount.</summary>
     public IReadOnlyList<string> Columns() => [Net ?? Column!, .. More ?? []];
@@ -112,7 +128,9 @@ internal sealed record FeeDocument(
 internal sealed record RuleDocument2(Dictionary<string, JsonElement>? When, string? From, string? To);
 
 /// <summary>How a column writes dates.</summary>
-internal sealed record DateDocument([property: JsonRequired] string Format, int TwoDigitYearsFrom = 2000);
+/// <param name="Zones">The offsets that names of time zones stand for, such as <c>+05:30</c> for <c>IST</c>.</param>
+internal sealed record DateDocument(
+    [property: JsonRequired] string Format, int TwoDigitYearsFrom = 2000, Dictionary<string, string>? Zones = null);
 
 /// <summary>The settings for opening accounts whose ids match a pattern.</summary>
 internal sealed record AccountDocument(

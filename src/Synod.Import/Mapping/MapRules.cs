@@ -50,7 +50,11 @@ internal static class MapRules
             throw new FormatException("'twoDigitYearsFrom' must be a year from 1 to 9900");
         }
 
-        var reader = new DateText(date.Format, date.TwoDigitYearsFrom);
+        var reader = new DateText(date.Format, date.TwoDigitYearsFrom)
+        {
+            Zones = date.Zones?.ToDictionary(zone => zone.Key, zone => WrittenDate.FindOffset(zone.Value)
+                ?? throw new FormatException($"the zone '{zone.Key}' needs an offset such as +05:30")),
+        };
         if (date.Format == DateText.Serial)
         {
             return reader;

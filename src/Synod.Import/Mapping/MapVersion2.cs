@@ -32,6 +32,8 @@ internal static class MapVersion2
                 .. transaction.Amount.Direction?.In ?? [], .. transaction.Amount.Direction?.Out ?? [], .. transaction.Texts ?? [],
                 .. file.Repeat ?? [], .. document.Status ?? [], .. document.Journal?.By ?? [], .. transaction.Fee?.More ?? [],
                 .. transaction.Extras ?? [], .. (transaction.Extras ?? []).SelectMany(extra => extra?.More ?? []),
+                .. document.Unrelated ?? [], .. document.Skip ?? [], .. document.Kinds ?? [],
+                .. (document.Kinds ?? []).SelectMany(kinds => (kinds?.Booked ?? []).Concat(kinds?.In ?? []).Concat(kinds?.Out ?? [])),
             ]);
         CheckAnswered(document);
         var accounts = new AccountPatterns([.. document.Accounts.Select(AccountPattern.From)]);
@@ -63,6 +65,9 @@ internal static class MapVersion2
             Journal = document.Journal,
             Numbers = numbers,
             AllowsGaps = transaction.AllowGaps,
+            Unrelated = document.Unrelated,
+            Skipped = document.Skip ?? [],
+            IsConfirmed = document.Confirmed,
         };
     }
 
@@ -79,6 +84,7 @@ internal static class MapVersion2
         Answered("transaction.extras", transaction.Extras?.Select(e => e.Taken ?? ""), $"does the column move money? To answer, {again}");
         Answered("status", document.Status?.SelectMany(s => s.Booked ?? []),
             $"which statuses mean that a line is booked? Enter them, or {again}");
+        Answered("skip", document.Skip, $"the mapping does not account for the whole file. To answer, {again}");
         Answered("ignore", document.Ignore?.Select(item => item.ToString()),
             $"are the lines in the question booked? To answer, {again}");
     }
@@ -165,13 +171,18 @@ internal static class MapVersion2
         var fees = (transaction.Extras ?? []).Prepend(transaction.Fee).OfType<FeeDocument>()
             .Select(fee => FeeOf(fee, transaction.Amount, numbers)).ToArray();
         accounts.Check(rules.SelectMany(r => new[] { r.From, r.To }).Append(account).Concat(fees.Select(f => f.To)).OfType<Template>());
-        return new StatementTransfers(account, AmountOf(transaction.Amount, numbers), numbers, fees, accounts, rules);
+        return new StatementTransfers(account, AmountOf(transaction.Amount, numbers), numbers, fees, accounts, rules)
+        {
+            Kinds = [.. (document.Kinds ?? []).Select(kinds => new KindColumn(kinds))],
+        };
     }
 
     private static LineFee FeeOf(FeeDocument fee, AmountDocument2 amount, NumberText numbers) => fee switch
     {
         { Currencies: { } named } when named.Any(pair => pair.Value is null || !fee.Columns().Contains(pair.Key)) =>
             throw new FormatException("a fee's 'currencies' must pair its own columns with the columns of their currencies"),
+        { Outgoing: not (null or FeeDocument.Gross) } or { Outgoing: not null, Net: null } =>
+            throw new FormatException($"a fee's 'outgoing' needs 'net', and must be '{FeeDocument.Gross}' or omitted"),
         { Column: not null, Net: null, Taken: null or FeeDocument.Unknown } => new LineFee(fee, null, AccountOf(fee.To)!),
         { Column: null, More: null, Net: { } net, Negative: false, Taken: null } when amount.Column is not null =>
             new LineFee(fee, AmountOf(amount with { Column = net }, numbers, isNet: true), AccountOf(fee.To)!),
@@ -184,11 +195,12 @@ internal static class MapVersion2
         var journal = document.Journal!;
         var transaction = document.Transaction;
         if (journal.By is null == journal.Against is null || transaction is not { EffectiveAt: not null, Fee: null, Balance: null }
-            || transaction.Extras is not null || document.Rules is not null || document.File?.Order == FileDocument.NewestFirst)
+            || transaction.Extras is not null || document.Rules is not null || document.Kinds is not null
+            || document.File?.Order == FileDocument.NewestFirst)
         {
             throw new FormatException(
                 "a 'journal' needs 'by' or 'against'; "
-                + "its mapping needs 'effectiveAt', and cannot have 'rules', 'fee', 'extras', 'balance' or 'order'");
+                + "its mapping needs 'effectiveAt', and cannot have 'rules', 'kinds', 'fee', 'extras', 'balance' or 'order'");
         }
 
         var against = journal.Against is null ? null : Template.Parse(journal.Against, IdText.OfAccount);

@@ -25,11 +25,11 @@ internal sealed class MappedFile : IAsyncDisposable
 
     private delegate IAsyncEnumerable<TableRow> Ordering(IAsyncEnumerable<TableRow> rows);
 
-    /// <summary>The warnings about a file that can be read, one a line; null for none.</summary>
-    public string? Warning { get; private init; }
+    /// <summary>The places where the lines do not add up to the file's balances, one a line; null for none.</summary>
+    public string? Warning => Audit.Gaps.Count > 0 ? string.Join('\n', Audit.Gaps) : null;
 
-    /// <summary>The lines that the file's balances confirm; null if they were not checked in advance.</summary>
-    public Coverage? Coverage { get; private init; }
+    /// <summary>The lines that the file's balances confirm.</summary>
+    public Coverage Coverage => Audit.Coverage;
 
     /// <summary>The calendar of the ledger that the lines are for. It is set before the first line is read.</summary>
     public LedgerCalendar Calendar
@@ -47,6 +47,8 @@ internal sealed class MappedFile : IAsyncDisposable
     /// <summary>The rows above the first line.</summary>
     public IReadOnlyList<MappedRow> Titles { get; private init; } = [];
 
+    private FileAudit Audit { get; init; } = FileAudit.None;
+
     private IEnumerable<StatementLine> Closings { get; init; } = [];
 
     /// <summary>Finds the table.</summary>
@@ -63,6 +65,17 @@ internal sealed class MappedFile : IAsyncDisposable
     /// <summary>Some rows of a table as a file of their own.</summary>
     public static MappedFile Of(ImportMap map, IReadOnlyList<string> header, IReadOnlyList<TableRow> rows) => new(
         map, MapperOf(map, header), rows.ToAsyncEnumerable, map.File.IsNewestFirst ? all => all.Reverse() : null);
+
+    /// <summary>Makes sure that the mapping accounts for the whole file.</summary>
+    /// <param name="allowsGaps">True if the caller deals with missing lines itself.</param>
+    /// <exception cref="UnaccountedException">It does not.</exception>
+    public void EnsureAccounted(bool allowsGaps = false)
+    {
+        if (Audit.Findings.Where(finding => !(allowsGaps && finding.IsGap)).ToArray() is [_, ..] findings)
+        {
+            throw new UnaccountedException(findings);
+        }
+    }
 
     /// <summary>The closing balances of a camt, MT940 or OFX file, by date. Other formats have none.</summary>
     public IEnumerable<ClosingBalance> ClosingBalances() =>
@@ -117,7 +130,7 @@ internal sealed class MappedFile : IAsyncDisposable
     /// <param name="patience">Ends the reading when the misfits outnumber the fits by this many.</param>
     public async Task<BalanceCheck> CheckAsync(IEnumerable<TableRow> titles, long patience = long.MaxValue)
     {
-        var check = new BalanceCheck(isStrict: false);
+        var check = new BalanceCheck();
         foreach (var title in titles)
         {
             check.Take(_mapper.LeaveOut(title, ""));
@@ -218,13 +231,9 @@ internal sealed class MappedFile : IAsyncDisposable
                     var mapper = MapperOf(map, header, positions, file.Id);
                     IAsyncEnumerable<TableRow> Lines() => reading.Read().Skip(skipped).Where(IsData(row, map));
                     MappedFile By(ImportMap other) => new(other, MapperOf(other, header), Lines, order);
-                    var (gaps, coverage) = isChecked ? await FileProof.CheckAsync(map, file, reading, header, skipped, By) : ([], null);
-                    var misread = isChecked ? await FindMisreadingsAsync(map, file, reading, header, Lines) : [];
-                    var warnings = string.Join('\n', misread.Concat(gaps));
                     return new MappedFile(map, mapper, Lines, order)
                     {
-                        Warning = warnings.Length > 0 ? warnings : null,
-                        Coverage = coverage,
+                        Audit = isChecked ? await FileAudit.RunAsync(map, file, new(reading, header, skipped), By) : FileAudit.None,
                         Id = file.Id,
                         Header = header,
                         Titles = [.. above.Take(skipped).Select(title => mapper.LeaveOut(title, ""))],
@@ -242,27 +251,13 @@ internal sealed class MappedFile : IAsyncDisposable
         throw nearest is var (lost, best) ? Missing(lost, best.Fields) : new FormatException("the file is empty");
     }
 
-    private static async Task<List<string>> FindMisreadingsAsync(
-        ImportMap map, StatementFile file, TableReading reading, IReadOnlyList<string> header, Func<IAsyncEnumerable<TableRow>> lines)
-    {
-        var warnings = await MapWarnings.OfAsync(map, header, lines());
-        await using var inFileOrder = new MappedFile(map, MapperOf(map, header), lines, order: null);
-        warnings.AddRange(await UnreadDirections.FindWarningsAsync(map, header, inFileOrder));
-        if (reading.Sheet is { } sheet)
-        {
-            warnings.AddRange(UnreadSheets.FindWarnings(map, file, sheet));
-        }
-
-        return warnings;
-    }
-
     // Without a header, the delimiter that gives most rows their columns comes first: one text may have enough commas by chance.
     private static async Task<IEnumerable<TableReading>> ReadingsAsync(ImportMap map, StatementFile file) =>
         map.File is { Format: "csv", Columns.Count: var width }
-            ? await file.Readings(map.File).ToAsyncEnumerable()
+            ? await file.Readings(map.File).Without(map.Skipped).ToAsyncEnumerable()
                 .OrderByDescending((way, cancel) => way.Read().Take(MaxRowsAbove).CountAsync(row => row.Fields.Length >= width, cancel))
                 .ToArrayAsync()
-            : file.Readings(map.File);
+            : file.Readings(map.File).Without(map.Skipped);
 
     // Exports of several pages have the header on each of them.
     private static Func<TableRow, bool> IsData(TableRow header, ImportMap map) =>

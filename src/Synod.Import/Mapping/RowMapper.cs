@@ -84,7 +84,12 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         if (move.Transfers.Count == 0)
         {
             return map.Ignores.HasFlag(Ignorable.Zero)
-                ? LeaveOut(line, "its amount is zero")
+                ? LeaveOut(line, "its amount is zero") with
+                {
+                    Asset = read.Asset,
+                    Account = move.Account,
+                    Balance = TryBalance(values, read.Asset, out var stated, out _) ? stated : null,
+                }
                 : Refuse(line, "its amount is zero, but must be greater than zero");
         }
 
@@ -284,7 +289,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             return $"{column}: '{text}' is not a date written as {reader.Format}";
         }
 
-        if (isEffective && !reader.TryFindMoment(date, Calendar, out moment))
+        if (isEffective && !reader.TryFindMoment(text, date, Calendar, out moment))
         {
             return $"{column}: {reader.ToIso(date)} is before 1970, the earliest date that a ledger accepts";
         }

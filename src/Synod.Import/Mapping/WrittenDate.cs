@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Synod.Import;
@@ -17,6 +18,18 @@ internal sealed partial record WrittenDate(string Local, string? Offset)
         +13:00 NZDT, -03:00 BRT ART, -04:00 EDT, -05:00 EST CDT, -06:00 CST MDT, -07:00 MST PDT, -08:00 PST AKDT, -09:00 AKST, -10:00 HST
         """.Split([',', '\n'], StringSplitOptions.TrimEntries).Select(zone => zone.Split(' '))
         .SelectMany(words => words[1..], (words, name) => (name, words[0])).ToDictionary();
+
+    /// <summary>The name of its time zone, if no offset stands beside it; else empty.</summary>
+    public string Zone { get; private init; } = "";
+
+    /// <summary>True if the zone is an abbreviation that is not known, or that is in wide use for several zones.</summary>
+    public bool HasDoubtfulZone => Zone == "CST" || (Offset is null && Zone.All(char.IsAsciiLetterUpper));
+
+    /// <summary>Reads an offset such as <c>+05:30</c>; null if the text is none.</summary>
+    public static TimeSpan? FindOffset(string? text) =>
+        DateTimeOffset.TryParseExact($"2000 {text}", "yyyy zzz", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
+            ? date.Offset
+            : null;
 
     /// <summary>Splits a text, which need not be a date.</summary>
     public static WrittenDate Of(string text)
@@ -45,7 +58,10 @@ internal sealed partial record WrittenDate(string Local, string? Offset)
             $"{parts["day"].Value} {parts["time"].Value}{half}",
             parts["hours"].Success ? OffsetOf(parts, parts["minutes"].Value)
             : parts["name"].Success ? Offsets.GetValueOrDefault(parts["name"].Value)
-            : "");
+            : "")
+        {
+            Zone = parts["hours"].Success ? "" : parts["name"].Value,
+        };
     }
 
     private static string OffsetOf(GroupCollection zone, string minutes) =>

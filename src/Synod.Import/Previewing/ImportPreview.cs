@@ -33,6 +33,10 @@ internal sealed record ImportPreview(
     [JsonPropertyOrder(-1)]
     public long? Proposed { get; init; }
 
+    /// <summary>If only a yes confirms the mapping, the lines that say what it books.</summary>
+    [JsonPropertyOrder(-1)]
+    public IReadOnlyList<string>? Summary { get; init; }
+
     /// <summary>For each account, whether anything confirms its lines.</summary>
     [JsonPropertyOrder(-1)]
     public IReadOnlyList<AccountCheck> Checks { get; init; } = [];
@@ -44,7 +48,7 @@ internal sealed record PlannedAccount(string Id, string Asset, string NormalSide
 /// <summary>Writes an <see cref="ImportPreview"/> as JSON. Its two long lists are in temporary files and never in memory.</summary>
 /// <param name="scratch">Room for the lists.</param>
 /// <param name="ledger">The ledger's dates.</param>
-/// <param name="figures">The control totals.</param>
+/// <param name="figures">The control totals, and the yes to a new mapping.</param>
 /// <param name="source">The postings to compare the lines with; null for no comparison.</param>
 /// <param name="allowsSimilar">True to let lines in that the comparison would refuse as similar.</param>
 internal sealed class PreviewWriter(
@@ -53,22 +57,24 @@ internal sealed class PreviewWriter(
     private JsonList<RefusedLine> _refused = new(new MemoryStream(), PreviewJson.Default.RefusedLine);
     private JsonList<PlannedTransaction> _transactions = new(new MemoryStream(), PreviewJson.Default.PlannedTransaction);
 
+    private bool HasYes => figures.Of(Confirmation.Yes) == "true";
+
     /// <summary>The preview by a mapping, as streams to be read one after the other.</summary>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
-    public async Task<IReadOnlyList<Stream>> WriteAsync(ImportMap map, string text) =>
-        Parts(text, [], new Dictionary<string, string>(), await RunAsync(map));
+    public async Task<IReadOnlyList<Stream>> WriteAsync(ImportMap map, string text)
+    {
+        var rehearsal = await RunAsync(map);
+        OpenQuestion[] questions = rehearsal.Confirmation is { } question && !HasYes ? [question] : [];
+        return Parts(text, questions, new Dictionary<string, string>(), rehearsal);
+    }
 
     /// <summary>The preview by the mapping that is found for the file.</summary>
     /// <exception cref="FormatException">It is not a table of transactions.</exception>
     public async Task<IReadOnlyList<Stream>> WriteAsync(SuggestAnswers answers, DateTimeOffset today)
     {
-        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch);
-        var rehearsal = new Rehearsal(new ImportTally(), new DryRun(), null);
-        if (suggestion.Questions.Count == 0)
-        {
-            (suggestion, rehearsal) = await Rehearsal.TryAsync(suggestion, RunAsync);
-        }
-
+        var found = await Suggester.SuggestAsync(file, answers, today, scratch, figures);
+        var (suggestion, rehearsal) = await Rehearsal.TryAsync(found, RunAsync);
+        suggestion = suggestion.ConfirmedBy(rehearsal, HasYes);
         return Parts(MapText.Write(suggestion), suggestion.Questions, suggestion.Remarks, rehearsal);
     }
 
@@ -84,8 +90,16 @@ internal sealed class PreviewWriter(
     }
 
     private Stream[] Parts(
-        string mapping, IReadOnlyList<OpenQuestion> questions, IReadOnlyDictionary<string, string> remarks, Rehearsal run)
+        string mapping, IReadOnlyList<OpenQuestion> questions, IReadOnlyDictionary<string, string> remarks, Rehearsal? run)
     {
+        // A client posts the transactions that it gets, so it gets none while a question is open.
+        if (run is null || questions.Count > 0)
+        {
+            run = new Rehearsal(new ImportTally(), new DryRun(), null);
+            _refused = new(new MemoryStream(), PreviewJson.Default.RefusedLine);
+            _transactions = new(new MemoryStream(), PreviewJson.Default.PlannedTransaction);
+        }
+
         var accounts = run.Target.Accounts.Select(account => new PlannedAccount(
             account.Id.Value, account.Asset.Value, account.NormalSide == NormalSide.Debit ? "debit" : "credit",
             account.Overdraft.ToString()));
@@ -96,6 +110,7 @@ internal sealed class PreviewWriter(
         {
             AlreadyThere = source is null ? null : tally.AlreadyThere,
             Proposed = run.Proposed,
+            Summary = run.Confirmation?.Summary,
             Checks = run.Checks,
         };
 

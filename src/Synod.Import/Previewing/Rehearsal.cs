@@ -17,6 +17,9 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
     /// <inheritdoc cref="FileTotals.RefusedByLedger"/>
     public long RefusedByLedger { get; private init; }
 
+    /// <summary>The request to confirm a new mapping; null if it is confirmed already, or if this run proves it.</summary>
+    public OpenQuestion? Confirmation { get; private init; }
+
     /// <summary>Reads a file by a mapping, and sends nothing.</summary>
     /// <exception cref="ChoiceException">A control total cannot be read, or differs.</exception>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
@@ -25,9 +28,14 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         Func<MappedFile, ComparedRun?>? compare = null, ControlTotals? control = null)
     {
         await using var lines = await MappedFile.OpenAsync(map, file, scratch);
+        lines.EnsureAccounted();
         lines.Calendar = calendar;
         var compared = compare?.Invoke(lines);
-        var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch);
+        var summary = map.IsConfirmed == false ? new Confirmation(map, lines.Header) : null;
+        var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch)
+        {
+            Booked = summary is null ? null : summary.Take,
+        };
         var totals = await importer.RunAsync(lines, () => { });
         if (control is not null)
         {
@@ -39,34 +47,30 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
             Proposed = compared?.Guard.Proposed,
             Checks = totals.Checks,
             RefusedByLedger = totals.RefusedByLedger,
+            Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals.Accounts),
         };
     }
 
     /// <summary>Finds a mapping for a file, and tries it on all of it unless a question is open.</summary>
     /// <exception cref="FormatException">It is not a table of transactions.</exception>
     public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
-        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch)
+        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Choices? figures = null)
     {
-        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch);
-        return suggestion.Questions.Count > 0
-            ? (suggestion, null)
-            : await TryAsync(suggestion, map => RunAsync(map, file, scratch, LedgerCalendar.OfUtc, new ImportTally(), new DryRun()));
+        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch, figures);
+        return await TryAsync(suggestion, map => RunAsync(map, file, scratch, LedgerCalendar.OfUtc, new ImportTally(), new DryRun()));
     }
 
-    /// <summary>
-    /// Runs a suggestion that has no open question. Its balances were tried on the first lines only: if later ones do not fit, it runs
-    /// again and allows gaps.
-    /// </summary>
-    public static async Task<(Suggestion Suggestion, Rehearsal Rehearsal)> TryAsync(
+    /// <summary>Runs a suggestion, unless a question is open. What it does not account for in the whole file becomes a question.</summary>
+    public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> TryAsync(
         Suggestion suggestion, Func<ImportMap, Task<Rehearsal>> run)
     {
         try
         {
-            return (suggestion, await run(MapVersion2.Read(suggestion.Document)));
+            return (suggestion, suggestion.Questions.Count > 0 ? null : await run(MapVersion2.Read(suggestion.Document)));
         }
-        catch (BalanceException)
+        catch (UnaccountedException exception)
         {
-            return await TryAsync(suggestion.WithGaps(), run);
+            return (suggestion.Asking(exception.Findings), null);
         }
     }
 }

@@ -5,12 +5,14 @@ internal sealed class UnreadRecords
 {
     private const int MaxKinds = 20;
     private const int MaxShownLength = 40;
-    private const string OtherKinds = "other kinds";
+    private const string OtherKinds = "other";
 
     private readonly Dictionary<string, (long Count, string FirstAmount)> _kinds = [];
 
-    /// <summary>A sentence for each kind of record.</summary>
-    public IEnumerable<string> Warnings => _kinds.Select(kind => Describe(kind.Key, kind.Value.Count, kind.Value.FirstAmount));
+    /// <summary>A finding for each kind of record that a mapping does not skip.</summary>
+    public IEnumerable<Finding> FindAllBut(IReadOnlyList<string> skipped) => _kinds
+        .Where(kind => !skipped.Contains(kind.Key, StringComparer.OrdinalIgnoreCase))
+        .Select(kind => Finding.OfUnread(Describe(kind.Key, kind.Value.Count, kind.Value.FirstAmount), kind.Key));
 
     /// <summary>Counts a record, unless its amount is zero.</summary>
     /// <param name="kind">The name of its tag or element.</param>
@@ -22,7 +24,7 @@ internal sealed class UnreadRecords
             return;
         }
 
-        var name = $"the kind '{Shorten(kind)}'";
+        var name = Shorten(kind);
         if (_kinds.Count >= MaxKinds && !_kinds.ContainsKey(name))
         {
             name = OtherKinds;
@@ -32,9 +34,9 @@ internal sealed class UnreadRecords
     }
 
     private static string Describe(string kind, long count, string firstAmount) => count == 1
-        ? $"a record of {kind} with the amount {firstAmount} is left out, since only statement lines are read"
-        : $"{count.Grouped()} records of {kind} are left out, since only statement lines are read. The first has the amount {firstAmount}";
+        ? $"a record of the kind '{kind}' has the amount {firstAmount}, and only statement lines are read"
+        : $"{count.Grouped()} records of the kind '{kind}' have amounts such as {firstAmount}, and only statement lines are read";
 
-    // A warning is one line.
+    // A finding is one line.
     private static string Shorten(string text) => string.Concat(text.Trim().Take(MaxShownLength).Select(c => char.IsControl(c) ? ' ' : c));
 }

@@ -21,6 +21,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         }
 
         await using var file = await MappedFile.OpenAsync(map, content, scratch);
+        file.EnsureAccounted(allowsGaps: true);
         file.Calendar = ledger.Calendar;
         var tally = new ImportTally();
         var statements = await BankStatement.ReadAsync(map, file, scratch, tally, choices, most);

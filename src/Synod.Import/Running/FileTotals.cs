@@ -84,6 +84,10 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
 
     public IReadOnlyList<AccountCheck> Checks => [.. Accounts.Select(CheckOf)];
 
+    /// <summary>True if the file's balances or a control total show, for each account, that the mapping reads its lines right.</summary>
+    public bool ProvesMapping => _accounts.Count > 0 && _accounts.Values.All(
+        total => total.Verdict?.By is not null || (!LacksLines && coverage.DoubtOf(total.Account, total.Lines) is null));
+
     public void Add(MappedRow row)
     {
         var line = row.Transaction!;

@@ -10,20 +10,21 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
     private readonly List<OpenAccount> _toOpen = [];
     private readonly List<MappedRow> _batch = new(batchSize);
     private readonly List<MappedRow> _withdrawn = [];
-    private readonly BalanceCheck _balances = new(isStrict: !map.AllowsGaps);
     private long _lastLine;
 
     /// <summary>Gets each row that the mapping leaves out.</summary>
     public Action<MappedRow>? LeftOut { get; init; }
 
+    /// <summary>Gets each line that the mapping books.</summary>
+    public Action<MappedRow>? Booked { get; init; }
+
     /// <summary>Imports a file to its end, and returns the sums of its lines.</summary>
     /// <param name="batchDone">Called after each batch.</param>
     public async Task<FileTotals> RunAsync(MappedFile file, Action batchDone)
     {
-        var totals = new FileTotals(map, file.Coverage ?? _balances.Coverage);
+        var totals = new FileTotals(map, file.Coverage);
         while (await file.ReadAsync() is { } row)
         {
-            _balances.Take(row);
             _lastLine = row.Line.Number;
             Take(row, totals);
             if (_batch.Count + _withdrawn.Count == batchSize)
@@ -65,6 +66,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
         {
             _batch.Add(identified);
             totals.Add(identified);
+            Booked?.Invoke(identified);
         }
         else
         {

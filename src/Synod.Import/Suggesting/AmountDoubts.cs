@@ -13,7 +13,9 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
 
     /// <summary>The column that says in a word whether an amount without a sign came in; null for none.</summary>
     public ColumnStudy? Direction { get; } = source.Out is null && source.Column is { Negative: 0, Sides: (0, 0) }
-        && answers.Of(AnswerOption.Positive) is null ? DirectionAmong(columns, mustBeKnown: HasSignedNet(columns, source)) : null;
+        && answers.Of(AnswerOption.Positive) is null
+            ? DirectionAmong(columns, mustBeKnown: HasSignedNet(columns, source)) ?? FindKinds(columns, source, answers)
+            : null;
 
     /// <summary>The column whose words say a direction, or may say one; null for none.</summary>
     public static ColumnStudy? DirectionAmong(StatementColumns columns, bool mustBeKnown)
@@ -64,8 +66,14 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         IEnumerable<Doubt> ways = source.Out is not null ? OfTwoColumns(source.Out)
             : Direction is not null ? UnknownOf(Direction).Where(word => !StatusWords.IsNotBooked(word)).Select(OfWord)
             : [OfSign()];
-        return source.Net is not null || source.Fees.Count > 0 ? ways.Append(OfFee(fees)) : ways;
+        return source.Net is not null || source.Fees.Count > 0 ? [.. ways, OfFee(fees), .. OfOutgoing()] : ways;
     }
+
+    // Amounts without signs may go both ways, by a column of kinds in any language. A net amount shows the direction of sales itself.
+    private static ColumnStudy? FindKinds(StatementColumns columns, AmountSource source, SuggestAnswers answers) => columns.All
+        .Where(c => source.Net is null && !columns.IsOfStatementFormat && c.Words?.Count is > 1 and <= MaxWords && columns.Table.IsFull(c))
+        .Where(c => !c.Says.IsKnown && KindDoubts.HasKinds(c, columns))
+        .MaxBy(c => (c.Words!.Any(word => answers.Has(AnswerOption.In, word) || answers.Has(AnswerOption.Out, word)), c.Words!.Count));
 
     // A line that is only a fee shows by its net amount that the file has signs, although no amount has one.
     private static bool HasSignedNet(StatementColumns columns, AmountSource source) =>
@@ -187,6 +195,27 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         (true, false) => "out",
         _ => spent.NonZero == 0 && received.Negative == 0 ? MapVersion2.Either : null,
     };
+
+    // Without signs, a net amount below the gross amount of an outgoing line is a fee that comes back, or one that the line includes.
+    private IEnumerable<Doubt> OfOutgoing()
+    {
+        var received = KnownOf(Direction).In;
+        bool MayLeave(TableRow row) => Direction is null
+            ? columns.All.Any(column => answers.Has(AnswerOption.Out, column.In(row)))
+            : !received.Contains(Direction.In(row), StringComparer.OrdinalIgnoreCase) && !answers.Has(AnswerOption.In, Direction.In(row));
+        if (source.Net is not { } net
+            || !Sample.Any(row => net.NumberIn(row) > 0 && net.NumberIn(row) < Column.NumberIn(row) && MayLeave(row)))
+        {
+            yield break;
+        }
+
+        var gross = Transaction(t => t with { Fee = t.Fee is null ? null : t.Fee with { Outgoing = FeeDocument.Gross } });
+        yield return new Doubt(
+            Asking.UnlessFitting,
+            $"Does an outgoing line cost '{Column.Name}', of which a part is the fee, or '{net.Name}', since the fee comes back?",
+            [new(AnswerOption.Outgoing, FeeDocument.Gross, gross), new(AnswerOption.Outgoing, "net", same => same)],
+            Ignore(Word(MapVersion2.Open)));
+    }
 
     private Doubt OfFee(string account)
     {

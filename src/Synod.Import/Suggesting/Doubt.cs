@@ -22,6 +22,9 @@ internal enum Asking
 
     /// <summary>No amount depends on the guess, so the first choice that fits the balances is taken.</summary>
     Never,
+
+    /// <summary>As <see cref="UnlessProved"/>, but tried last. If untried, the first choice stands when all balances fit.</summary>
+    UnlessFitting,
 }
 
 /// <summary>Something that can be read in more than one way.</summary>

@@ -16,51 +16,16 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
     {
         var others = columns.All.Except(source.Columns).ToArray();
         var named = others.Where(c => answers.Has(AnswerOption.Deduct, c.Name) || answers.Has(AnswerOption.Add, c.Name)).ToArray();
-        var open = source.IsComplete || columns.IsOfStatementFormat ? [] : others.Except(named).ToArray();
+        var open = source.IsComplete || columns.IsOfStatementFormat ? [] : others.Except(named).Where(MayMove).ToArray();
+        var unrelated = open.Where(c => answers.Has(AnswerOption.Unrelated, c.Name)).ToArray();
 
         // Of equal columns, the one that is named like the amount has its currency.
-        var doubted = open.Where(MayMove).OrderByDescending(c => c.Says.Words.Intersect(source.Column.Says.Words).Count()).Take(MaxAsked);
-        return
-        [
-            .. named.Union(columns.Table.Different([.. named, .. doubted])).Select(column => Of(column, income, expenses)),
-            .. open.Where(MayMoveLater).Select(column => OfUnused(column, expenses)),
-        ];
+        var doubted = open.Except(unrelated)
+            .OrderByDescending(c => c.Says.Words.Intersect(source.Column.Says.Words).Count()).Take(MaxAsked);
+        return named.Union(columns.Table.Different([.. named, .. unrelated, .. doubted])).Select(column => Of(column, income, expenses));
     }
 
     private static MapChange With(FeeDocument extra) => Transaction(t => t with { Extras = [.. t.Extras ?? [], extra] });
-
-    // A file without an amount in the column does not show what one would mean. So a later line that has one is refused.
-    private static Doubt OfUnused(ColumnStudy column, string expenses)
-    {
-        var refuse = new Choice(null, "", With(new FeeDocument(expenses, column.Name, Taken: FeeDocument.Unknown)));
-        return new Doubt(Asking.Never, "", [refuse, new(AnswerOption.Unrelated, column.Name, same => same)], same => same) { Tried = 1 };
-    }
-
-    // True for a column that has only zeros or empty cells, and may have money in next month's file.
-    private bool MayMoveLater(ColumnStudy column)
-    {
-        var name = column.Says;
-        if (column.NonZero > 0 || name.IsBesideTheMoney || name.Is(ColumnRole.Net))
-        {
-            return false;
-        }
-
-        if (column.Filled == 0)
-        {
-            // "Refund reason" and "Fee type" will have texts.
-            var isFee = name.Is(ColumnRole.Fee) && !source.Fees.Any(fee => fee.Says.IsTotal);
-            return (isFee || name.Is(ColumnRole.Extra)) && (name.Words.Count == 1 || name.Is(ColumnRole.Amount));
-        }
-
-        if (name.IsKnown)
-        {
-            var isOtherSide = source.Out is null && (name.Is(ColumnRole.In) || name.Is(ColumnRole.Out));
-            return column.IsMoney && (isOtherSide || name.Is(ColumnRole.Extra));
-        }
-
-        // Beside amounts with decimals, a bare 0 is a count or a flag.
-        return column.IsMoney && (column.HasDecimals || !source.Columns.Any(amount => amount.HasDecimals));
-    }
 
     // The import refuses a line whose only amount is in an unread column, unless the mapping leaves that line out.
     private MapChange LeaveOutLinesOf(ColumnStudy column) => Ignore(Patterns(
@@ -78,18 +43,24 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
             return true;
         }
 
-        // Rates and references have more decimals than money.
-        if (column.Says.IsKnown || !column.HasDecimals || Sample.Any(row => column.NumberIn(row) % 0.001m != 0))
+        // Rates and references have more decimals than money, and counts have fewer.
+        var isLikeMoney = (column.HasDecimals || !source.Columns.Any(amount => amount.HasDecimals))
+            && !column.IsRowNumber && Sample.All(row => column.NumberIn(row) % 0.001m == 0);
+        if (column.IsCode || column.Says.Is(ColumnRole.Extra) || !isLikeMoney)
         {
             return column.Says.Is(ColumnRole.Extra) && !column.IsCode;
         }
 
-        // A column with a value in every line is a balance or another form of the amount, unless it is always the smaller one.
+        // The parts of a total fee are booked with it.
+        if (column.Says.Is(ColumnRole.Fee) && source.Fees.Count > 0)
+        {
+            return false;
+        }
+
+        // A column with a value in every line is a balance or another form of the amount, unless it is mostly the smaller one.
         var sizes = Sample.Where(row => column.NumberIn(row) != 0).Select(row => Math.Abs(column.NumberIn(row))
             .CompareTo(Math.Abs(source.Column.NumberIn(row)) + Math.Abs(source.Out?.NumberIn(row) ?? 0))).ToArray();
-        return column.Filled < columns.Table.Lines
-            ? sizes.Length == 0 || sizes.Any(size => size != 0)
-            : source.Column.Says.IsKnown && sizes.All(size => size < 0);
+        return column.Filled < columns.Table.Lines ? sizes.Length == 0 || sizes.Any(size => size != 0) : sizes.Sum() < 0;
     }
 
     private Doubt Of(ColumnStudy column, string income, string expenses)
@@ -100,7 +71,7 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
             ? $" ({column.In(line)} in line {line.Number.Grouped()})"
             : "";
         return new Doubt(
-            Asking.UnlessProved,
+            Asking.UnlessFitting,
             $"Does '{column.Name}'{example} move money in addition to the amount?",
             [
                 new(AnswerOption.Unrelated, column.Name, source.IsReplacedBy(column, Sample) ? LeaveOutLinesOf(column) : same => same),

@@ -102,6 +102,7 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         var draft = tried.Draft;
         var fitting = tried.Fitting;
         var open = new List<int>();
+        var isFitting = tried.Evidence > 0 && await trial.GapsAsync(Apply(draft, fitting[0])) is [];
         foreach (var (i, doubt) in draft.Doubts.Index())
         {
             var possible = tried.Untried.Contains(doubt) ? doubt.Choices : [.. doubt.Choices.Where(c => fitting.Any(f => f[i] == c))];
@@ -109,6 +110,7 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
             {
                 Asking.IfRefuted => possible[0] == doubt.Choices[0],
                 Asking.Never => true,
+                Asking.UnlessFitting when tried.Untried.Contains(doubt) => isFitting,
                 _ => possible.Count == 1,
             };
             if (isSettled)
@@ -136,13 +138,10 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         }
 
         var suggestion = new Suggestion(document, new Dictionary<string, string>(), questions);
-        return document.Transaction.Balance is null ? suggestion
-            : tried.Evidence == MapTrial.Refuted ? suggestion.WithoutBalance()
-            : await trial.GapsAsync(Apply(draft, chosen)) is [_, ..] ? suggestion.WithGaps()
-            : suggestion;
+        return document.Transaction.Balance is not null && tried.Evidence == MapTrial.Refuted ? suggestion.WithoutBalance() : suggestion;
     }
 
-    // One gap may be a missing line, and gets a warning. More of them, in most lines, contradict the reading.
+    // One gap may be a missing line. More of them, in most lines, contradict the reading.
     private async Task<OpenQuestion?> AskAboutBalanceAsync(MapDocument2 document) =>
         document.Transaction.Balance is { } column && new ColumnName(column).IsBalanceAfter
         && await trial.GapsAsync(document) is [var first, _, ..] && !answers.Has(AnswerOption.Unrelated, column)

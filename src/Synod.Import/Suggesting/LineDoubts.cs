@@ -159,7 +159,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
         yield return new Doubt(
             isSure ? Asking.Never : Asking.UnlessProved,
             $"Does '{of.Name}' say which of your accounts a line belongs to?",
-            [new(AnswerOption.Accounts, of.Name, each), new(AnswerOption.Accounts, "none", same => same)],
+            [new(AnswerOption.Accounts, of.Name, each), new(AnswerOption.Accounts, "none", same => same with { Unrelated = [of.Name] })],
             Transaction(t => t with { Account = MapVersion2.Open }))
         {
             Tried = isSure ? 1 : 2,

@@ -99,13 +99,22 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             questions.Add(DateQuestion(date));
         }
 
+        if (ZoneQuestion() is { } ofZone)
+        {
+            questions.Add(ofZone);
+            document = document with { Dates = new(document.Dates!) { [columns.Date.Name] = new(MapVersion2.Open) } };
+        }
+
         var transaction = document.Transaction;
         var metadata = transaction.Metadata!.Where(pair => pair.Value != $"{{{transaction.Balance}}}").ToDictionary();
         suggestion = suggestion with
         {
             Document = document with
             {
-                Transaction = transaction with { Metadata = metadata },
+                Transaction = transaction with { Metadata = metadata, AllowGaps = answers.Of(AnswerOption.Gaps) == "allow" },
+                Unrelated = document.Journal is null ? UnrelatedIn(document) : null,
+                Skip = answers.AllOf(AnswerOption.Skip) is [_, ..] skipped ? skipped : null,
+                Confirmed = false,
                 Accounts = [.. document.Accounts.Where(a => transaction.Fee is not null || document.Journal is not null || !IsOfFees(a))],
             },
             Questions = [.. questions, .. suggestion.Questions],
@@ -142,6 +151,31 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         column.Name == ImportedLine.FileKey || Encoding.UTF8.GetByteCount(column.Name) > Metadata.MaxKeyBytes
             ? $"{string.Concat(column.Name.EnumerateRunes().Take(12))} ({column.Index + 1})"
             : column.Name;
+
+    // The numbers that the doubts have left unused, and empty columns whose names say that they only describe an amount.
+    private string[] UnrelatedIn(MapDocument2 document)
+    {
+        var transaction = document.Transaction;
+        var fees = (transaction.Extras ?? []).Append(transaction.Fee).SelectMany(fee => fee?.Columns() ?? []);
+        string?[] used = [transaction.Amount.Column, transaction.Amount.In, transaction.Amount.Out, transaction.Balance, .. fees];
+        bool IsUnrelated(ColumnStudy c) => answers.Has(AnswerOption.Unrelated, c.Name) || (!columns.IsOfStatementFormat
+            && !c.Says.IsBalanceAfter && ((c.IsNumber && c.NonZero > 0) || c.Says.Is(ColumnRole.Foreign) || c.Says.Is(ColumnRole.Measure)));
+        return [.. columns.All.Where(c => !used.Contains(c.Name) && IsUnrelated(c)).Select(c => c.Name).Union(document.Unrelated ?? [])];
+    }
+
+    private OpenQuestion? ZoneQuestion()
+    {
+        var known = Zones();
+        var zone = columns.Table.Sample.Select(row => WrittenDate.Of(columns.Date.In(row)))
+            .FirstOrDefault(date => date.HasDoubtfulZone && known?.ContainsKey(date.Zone) != true)?.Zone;
+        return zone is null ? null : new OpenQuestion(
+            $"Which time zone is {zone} in '{columns.Date.Name}', in the form {zone}=+05:30? Give it with --zone.",
+            [new(AnswerOption.Zone.Name, null, null)]);
+    }
+
+    private Dictionary<string, string>? Zones() => answers.AllOf(AnswerOption.Zone) is [_, ..] given
+        ? given.Select(text => text.Split('=')).DistinctBy(zone => zone[0]).ToDictionary(zone => zone[0], zone => zone[1])
+        : null;
 
     private string? RemarkOnNumbers(MapDocument2 document)
     {
@@ -210,7 +244,10 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             Rules = [new RuleDocument2(null, Income + perCurrency, Expenses + perCurrency)],
         };
         var extras = new ExtraDoubts(columns, source, answers).All(Income + perCurrency, Expenses + perCurrency);
-        return new Draft(source.Column.Name, document, [.. amounts.All(Fees + perCurrency), .. lines.All(source), .. extras]);
+        Doubt[] doubts = [.. amounts.All(Fees + perCurrency), .. lines.All(source), .. extras];
+        var kinds = new KindDoubts(columns, source, document, answers).All()
+            .Where(kind => kind.Question.Length == 0 || doubts.All(doubt => doubt.Question != kind.Question));
+        return new Draft(source.Column.Name, document, [.. doubts, .. kinds]);
     }
 
     // The parts that statements and journals have in common.
@@ -266,8 +303,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     private DateDocument DateOf(ColumnStudy column) => column.Dates.FormatOf(_order) switch
     {
         null => new DateDocument(MapVersion2.Open),
-        var format when format.Format.Contains("yyyy", StringComparison.Ordinal) => new DateDocument(format.Format),
-        var format => new DateDocument(format.Format, format.TwoDigitYearsFrom),
+        var format when format.Format.Contains("yyyy", StringComparison.Ordinal) => new DateDocument(format.Format, Zones: Zones()),
+        var format => new DateDocument(format.Format, format.TwoDigitYearsFrom, Zones()),
     };
 
     private AmountDocument2 Written(AmountSource source)

@@ -1,7 +1,10 @@
+using System.Numerics;
+
 namespace Synod.Import;
 
 /// <summary>Tries a mapping on the first rows of its table.</summary>
-internal sealed class MapTrial(StatementColumns columns, CancellationToken cancellationToken)
+/// <param name="netChange">The sum of the lines, as a person typed it; null for none.</param>
+internal sealed class MapTrial(StatementColumns columns, string? netChange, CancellationToken cancellationToken)
 {
     /// <summary>The result of <see cref="EvidenceAsync"/> if most balances do not fit.</summary>
     public const int Refuted = -1;
@@ -21,17 +24,31 @@ internal sealed class MapTrial(StatementColumns columns, CancellationToken cance
             [.. Table.Columns.Where(column => document.Transaction.Texts!.Contains(column.Name))]);
 
     /// <summary>
-    /// How well the file's balances bear out a mapping: 0 if there are none, or <see cref="Refuted"/>. A few gaps only lower it, since the
-    /// file may lack lines.
+    /// How well the file's balances and the net change bear out a mapping: 0 if there are none, or <see cref="Refuted"/>. A few gaps
+    /// only lower it, since the file may lack lines.
     /// </summary>
     public async Task<int> EvidenceAsync(MapDocument2 document)
     {
         var (fits, misfits, _) = await CheckAsync(document, withTitles: Table.IsSampleAll);
-        return misfits > fits ? Refuted : (int)((3 * fits) - (2 * misfits));
+        return misfits > fits ? Refuted : (int)((3 * fits) - (2 * misfits)) + (await FitsNetChangeAsync(document) ? 1 : 0);
     }
 
     /// <summary>The first places where a balance among the rows does not follow from the amounts.</summary>
     public async Task<string[]> GapsAsync(MapDocument2 document) => (await CheckAsync(document, withTitles: false)).Gaps;
+
+    // People give a card's debt with either sign, so the figure does not say what a positive amount means.
+    private async Task<bool> FitsNetChangeAsync(MapDocument2 document)
+    {
+        if (netChange is null || netChange.Contains('=', StringComparison.Ordinal) || !Table.IsSampleAll
+            || document.Assets is not [not MapVersion2.Open and var asset])
+        {
+            return false;
+        }
+
+        var figure = TypedFigure.Read(ControlTotals.NetChange, netChange, Asset.Parse(asset));
+        var sum = await ReadAsync(document).AggregateAsync(BigInteger.Zero, (total, row) => total + row.Change, cancellationToken);
+        return !figure.IsZero && (sum == figure || (sum == -figure && document.Transaction.Amount is { Direction: null, In: null }));
+    }
 
     private async Task<(long Fits, long Misfits, string[] Gaps)> CheckAsync(MapDocument2 document, bool withTitles)
     {

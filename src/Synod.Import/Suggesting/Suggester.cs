@@ -9,9 +9,10 @@ internal static class Suggester
     /// <param name="answers">The user's answers.</param>
     /// <param name="today">Decides the century of years of two digits.</param>
     /// <param name="scratch">Room for the ids of a long file.</param>
+    /// <param name="figures">The control totals, of which a net change can settle doubts; null for none.</param>
     /// <exception cref="FormatException">It is not a table of transactions; the message says what it is.</exception>
     public static async Task<Suggestion> SuggestAsync(
-        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch)
+        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Choices? figures = null)
     {
         if (file.Kind.Format is not { } format)
         {
@@ -22,15 +23,14 @@ internal static class Suggester
         var encoding = answers.Of(AnswerOption.Encoding) ?? (file.Kind == FileKind.Ofx ? null : (file.Mark ?? TextEncodings.Utf8).WebName);
         var style = new FileStyle(format, encoding is null ? null : TextEncodings.Of(encoding), null, '"', null, IsNewestFirst: false);
         var dates = DateStudy.FormatsOn(today);
-        var guess = await TableGuess.FindAsync(file.Readings(style), dates, file.Cancel)
-            ?? throw new FormatException("no line of it has a date and an amount");
+        var (guess, otherTables) = await FindTableAsync(file.Readings(style).Without(answers.AllOf(AnswerOption.Skip)), dates, file.Cancel);
         var table = await StudiedTable.ReadAsync(guess, dates, new LineIds(scratch));
         var columns = new StatementColumns(table, answers, isOfStatementFormat: format is not ("csv" or "xlsx"));
         var draft = new MapDraft(answers, columns, new FileDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
-        var trial = new MapTrial(columns, file.Cancel);
+        var trial = new MapTrial(columns, figures?.Of(ControlTotals.NetChange), file.Cancel);
         var suggestion = await JournalGuess.FindAsync(draft, columns, trial)
             ?? await new Inquiry(answers, trial).ConcludeAsync(draft.Statements(), draft.OtherStatements());
-        suggestion = draft.Finish(suggestion);
+        suggestion = draft.Finish(suggestion).Asking(otherTables);
         foreach (var category in suggestion.Document.Journal is null ? answers.AllOf(AnswerOption.Category) : [])
         {
             suggestion = suggestion with { Document = Category.Parse(category).AddTo(suggestion.Document, columns) };
@@ -39,5 +39,25 @@ internal static class Suggester
         return answers.Unused.ToArray() is { Length: > 0 } unused
             ? suggestion.With("version", $"This file does not need {string.Join(" or ", unused)}.")
             : suggestion;
+    }
+
+    // The rows of other tables would spoil the study of this one's columns.
+    private static async Task<(TableGuess Guess, Finding[] Others)> FindTableAsync(
+        IReadOnlyList<TableReading> readings, IReadOnlyList<DateText> dates, CancellationToken cancel)
+    {
+        var guess = await TableGuess.FindAsync(readings, dates, cancel)
+            ?? throw new FormatException("no line of it has a date and an amount");
+        var others = await Tables.FindOthersAsync(guess.Reading, guess.HasHeader ? guess.RowsAbove : 0);
+        if (others.Count == 0)
+        {
+            return (guess, []);
+        }
+
+        var own = string.Join(", ", guess.Header.Where(name => name.Length > 0));
+        Finding Choose(TableRow header) => Finding.OfUnread(Tables.Describe(header), Tables.NameOf(header)) is var other && guess.HasHeader
+            ? other with { Question = "Which table should be skipped?", Answers = [.. other.Answers, (AnswerOption.Skip, own)] }
+            : other;
+        var alone = await TableGuess.FindAsync(Tables.Without([guess.Reading], [.. others.Select(Tables.NameOf)]), dates, cancel);
+        return (alone ?? guess, [.. others.Select(Choose)]);
     }
 }

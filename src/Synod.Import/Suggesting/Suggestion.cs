@@ -38,6 +38,14 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly AnswerOption Unrelated =
         new("unrelated", "COLUMN", "a column that moves no money, or is included in the amount", Repeats: true);
 
+    public static readonly AnswerOption Outgoing =
+        new("outgoing", "gross|net", "which amount an outgoing line takes from the account, if the file has both without signs");
+
+    public static readonly AnswerOption Skip = new("skip", "NAME", "a table, sheet or kind of record to leave out", Repeats: true);
+    public static readonly AnswerOption Gaps = new("gaps", "allow|refuse", "whether to import files whose lines do not fit their balances");
+    public static readonly AnswerOption Zone =
+        new("zone", "NAME=OFFSET", "the meaning of an ambiguous time zone, such as IST=+05:30", Repeats: true);
+
     public static readonly AnswerOption Category =
         new("category", "TEXT=ACCOUNT", "a text and the account for lines that contain it, such as rent=costs:rent", Repeats: true);
 
@@ -45,7 +53,7 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly IReadOnlyList<AnswerOption> All =
     [
         Account, Asset, Dates, Encoding, Amount, Units, Positive, In, Out, Fee, Booked, NotBooked, Accounts, Deduct, Add, Unrelated,
-        Category,
+        Outgoing, Skip, Gaps, Zone, Category,
     ];
 
     /// <summary>Returns a value if the option accepts it.</summary>
@@ -55,11 +63,14 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
         : this == Asset ? string.Join(
             ',', text.Split(',', StringSplitOptions.TrimEntries).Select(one => Currencies.AssetOf(one) ?? Ledger.Asset.Parse(one)))
         : this == Category && Import.Category.Parse(text) is var category ? $"{category.Text}={category.Account}"
+        : this == Zone && !IsZone(text) ? throw new FormatException("Use NAME=OFFSET, such as IST=+05:30.")
         : this == Encoding && TextEncodings.Of(text) is null ? throw new FormatException(
             "Unknown encoding. Use a name such as utf-8, windows-1252 or big5.")
         : Value.Split('|') is [var one, var other] && text != one && text != other
             ? throw new FormatException(this == Dates ? "Use dmy or mdy." : $"Use {one} or {other}.")
         : text;
+
+    private static bool IsZone(string text) => text.Split('=') is [[_, ..], var offset] && WrittenDate.FindOffset(offset) is not null;
 }
 
 /// <summary>A person's answers to questions that the file leaves open.</summary>
@@ -108,7 +119,11 @@ internal sealed class SuggestAnswers(IReadOnlyList<(AnswerOption Option, string 
 /// <summary>A question that the file leaves open.</summary>
 /// <param name="Text">The question.</param>
 /// <param name="Readings">The answers. One without a value takes a text that the person types.</param>
-internal sealed record OpenQuestion(string Text, IReadOnlyList<OpenReading> Readings);
+internal sealed record OpenQuestion(string Text, IReadOnlyList<OpenReading> Readings)
+{
+    /// <summary>For the request to confirm a mapping, the lines that say what it would book; else null.</summary>
+    public IReadOnlyList<string>? Summary { get; init; }
+}
 
 /// <summary>One answer to a question.</summary>
 /// <param name="Option">The option that gives it, without dashes.</param>
@@ -127,10 +142,21 @@ internal sealed record Suggestion(
     public Suggestion With(string field, string remark) =>
         this with { Remarks = new Dictionary<string, string>(Remarks) { [field] = remark } };
 
-    /// <summary>A copy in which a balance that does not fit is a warning.</summary>
-    public Suggestion WithGaps() =>
-        (this with { Document = Document with { Transaction = Document.Transaction with { AllowGaps = true } } })
-        .With("transaction.allowGaps", "The file's balances have gaps. Without this field, a gap ends the import.");
+    /// <summary>A copy that asks about the parts of the file that the mapping does not account for.</summary>
+    public Suggestion Asking(IReadOnlyList<Finding> findings) => findings.Count == 0 ? this : this with
+    {
+        Document = Document with { Skip = [.. Document.Skip ?? [], MapVersion2.Open] },
+        Questions = [.. findings.Select(finding => finding.ToQuestion()), .. Questions],
+    };
+
+    /// <summary>A copy that is confirmed if a dry run proves it or a person says yes, and that asks for one of these otherwise.</summary>
+    /// <param name="run">The dry run; null if a question is open.</param>
+    public Suggestion ConfirmedBy(Rehearsal? run, bool hasYes) => run switch
+    {
+        null => this,
+        { Confirmation: { } question } when !hasYes => this with { Questions = [question] },
+        _ => this with { Document = Document with { Confirmed = true } },
+    };
 
     /// <summary>A copy without the column of balances, which most lines do not fit.</summary>
     public Suggestion WithoutBalance() =>

@@ -43,7 +43,7 @@ internal sealed record TableGuess(TableReading Reading, IReadOnlyList<string> He
     {
         // A title may have a date and a number too. So a row with known names of a date and an amount column takes precedence.
         var known = Array.FindIndex(rows, IsKnownHeader);
-        var data = Array.FindIndex(rows, known + 1, row => row.Fields.Any(isDay) && row.Fields.Any(IsAmount));
+        var data = Array.FindIndex(rows, known + 1, row => row.Fields.Any(isDay) && row.Fields.Any(f => IsAmount(f) && !isDay(f)));
         if (known >= 0 && data >= 0 && rows[data].Fields.Length <= rows[known].Fields.Length + 1)
         {
             return new TableGuess(reading, rows[known].Fields, known + 1, true);

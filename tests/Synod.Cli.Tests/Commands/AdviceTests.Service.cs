@@ -92,7 +92,7 @@ public sealed partial class AdviceTests
     private async Task ImportAsync()
     {
         var file = _scratch.Write("April (1).csv", "Date,Text,Money in,Money out,Currency\n2025-04-13,Salary,24.00,,EUR\n");
-        var suggested = Ok(await GivenAsync("import", file, "--suggest", _scratch["my map.json"], "--ledger", "bank"));
+        var suggested = Ok(await GivenAsync("import", file, "--suggest", _scratch["my map.json"], "--yes", "--ledger", "bank"));
         var refusal = await GivenAsync("import", file, "--map", _scratch["my map.json"], "--ledger", "bank");
 
         await FollowAsync(AboutServer(refusal.Error), "ledger create");

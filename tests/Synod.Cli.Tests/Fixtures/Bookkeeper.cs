@@ -30,7 +30,7 @@ public sealed partial class Bookkeeper : IAsyncLifetime, IDisposable
         + $"--effective {day} --reference {reference ?? id}");
 
     internal Task SuggestAsync(string account, string file, string answers = "--positive in") => RunAsync(
-        $"import {_directory.Write("file", file)} --suggest {MapOf(account)} --account {account} --asset EUR {answers}");
+        $"import {_directory.Write("file", file)} --suggest {MapOf(account)} --account {account} --asset EUR --yes {answers}");
 
     /// <summary>Runs a command on a file by an account's mapping. A null code accepts open and refused lines.</summary>
     internal Task<CliRun> RunAsync(string command, string account, string file, int? code, params string[] prints) =>

@@ -84,7 +84,7 @@ public sealed class PortableOutputTests : IAsyncLifetime, IDisposable
         german.NumberFormat.NumberDecimalSeparator = ",";
         CultureInfo.CurrentCulture = german;
         var rows = _scratch.Write("rows.csv", "Date,Text,Amount\n2026-01-30,coffee,-3.50\n2026-01-31,salary,100.00\n");
-        await _server.RunAsync($"import {rows} --suggest {_scratch["map.json"]} --asset EUR/2");
+        await _server.RunAsync($"import {rows} --suggest {_scratch["map.json"]} --asset EUR/2 --yes");
 
         var run = await _server.RunAsync($"import {rows} --map {_scratch["map.json"]}");
 

@@ -22,32 +22,34 @@ public class BalanceTests
     [InlineData("Opening balance,100.00\n" + Plain + Lines + ",Closing balance,90.00\n",
         "4.00 is missing between the balances in lines 1 and 5: the lines come to -6.00, the balances to -10.00")]
     [InlineData("Date,Text,Debit,Credit\n2026-03-01,Opening balance,,1.00\n2026-03-02,Tea,4.00,\n2026-03-31,Closing balance,3.00,\n", null)]
-    public async Task A_warning_names_the_missing_amount_and_its_place(string file, string? warning) =>
-        Assert.Equal(warning, await Downloads.WarningAsync(await Downloads.MapOfAsync(file, Euro), file));
+    public async Task A_refusal_names_the_missing_amount_and_its_place(string file, string? warning) =>
+        Assert.Equal(warning, await Downloads.ObjectionAsync(await Downloads.MapOfAsync(file, Euro), file));
 
     [Fact]
-    public async Task A_gap_ends_an_import_whose_mapping_names_the_balance_and_is_a_warning_by_any_other()
+    public async Task A_gap_stops_an_import_unless_the_mapping_allows_gaps()
     {
         var map = await Downloads.MapOfAsync(Whole, Euro);
 
-        await Assert.ThrowsAsync<BalanceException>(() => Downloads.WarningAsync(map, Gap));
-        Assert.Equal(Missing, await Downloads.WarningAsync(map with { Balance = null }, Gap));
+        Assert.Equal(Missing, await Downloads.ObjectionAsync(map, Gap));
+        Assert.Equal(Missing, await Downloads.ObjectionAsync(map with { Balance = null }, Gap));
+        Assert.Equal(Missing, (await Downloads.RunAsync(map with { AllowsGaps = true }, Encoding.UTF8.GetBytes(Gap))).Warning);
     }
 
     [Fact]
-    public async Task An_answer_that_the_balances_contradict_brings_a_warning() => Assert.Contains(
-        "in and out are swapped", await Downloads.WarningAsync(await Downloads.MapOfAsync(Whole, Euro + " --positive out"), Whole));
+    public async Task An_answer_that_the_balances_contradict_stops_the_import() => Assert.Contains(
+        "in and out are swapped", await Downloads.ObjectionAsync(await Downloads.MapOfAsync(Whole, Euro + " --positive out"), Whole));
 
     [Fact]
-    public async Task Gaps_in_most_lines_are_a_question_and_then_a_short_warning()
+    public async Task Gaps_in_most_lines_are_a_question_and_a_short_refusal()
     {
         var file = Header + string.Concat(Enumerable.Repeat("2026-03-02,Tea,-4.00,1.00\n", 100));
 
         var map = await Downloads.MapOfAsync(file, Euro + " --unrelated Balance");
-        var warnings = (await Downloads.WarningAsync(map, file))!.Split('\n');
+        var places = (await Downloads.ObjectionAsync(map with { Unrelated = null }, file))!.Split("; ");
 
         Assert.Equal("? unrelated Balance", await Downloads.OutcomeAsync(file, Euro));
-        Assert.Equal(["the balances do not fit in 99 places altogether"], warnings[5..]);
+        Assert.Equal(["the balances do not fit in 99 places altogether"], places[5..]);
+        Assert.Null(await Downloads.ObjectionAsync(map, file));
     }
 
     [Theory]
@@ -55,7 +57,7 @@ public class BalanceTests
     [InlineData("Date,Amount,Zz,Balance\n2026-03-02,-5.00,-4.00,96.00\n2026-03-03,-2.50,-2.00,94.00\n", "bank -600 in 2")]
     [InlineData("Date,Aa,Bb,Balance\n2026-03-02,-5.00,-4.00,96.00\n2026-03-03,-2.00,-2.00,94.00\n", "? amount Aa | amount Bb")]
     public async Task Balances_choose_the_reading_despite_a_gap_or_a_name(string file, string outcome) =>
-        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Euro));
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(file, Euro + " --gaps allow"));
 
     [Theory]
     [InlineData("SALDO INIZIALE", "|SALDO FINALE", "", "bank -600 in 2")]

@@ -40,7 +40,7 @@ public sealed class CurrencyTests
     [InlineData("Currency", "{}", "does not read 'Fee currency'")]
     [InlineData("Currency", """{ "Fee": "Fee currency" }""", "^$")]
     public async Task A_saved_mapping_that_may_mix_currencies_gets_a_warning(string currency, string ofFee, string warning) =>
-        Assert.Matches(warning, await Downloads.WarningAsync(Saved(currency, ofFee), Fees) ?? "");
+        Assert.Matches(warning, await Downloads.ObjectionAsync(Saved(currency, ofFee), Fees) ?? "");
 
     [Theory]
     [InlineData("""{ "Fees": "Fee currency" }""")]

@@ -49,7 +49,7 @@ public class DialectTests
         "10.00 is missing before the statement of 77 up to 2026-05-31 (no lines): it opens with 7.00, "
         + "and the one before closes with -3.00")]
     [InlineData(Paid, "the statement of 77 from 2026-03-01 (line 1) has no closing balance: it may be cut off")]
-    public async Task MT940_is_held_to_its_balances(string file, string? warning) => Assert.Equal(warning, await WarningAsync(file));
+    public async Task MT940_is_held_to_its_balances(string file, string? warning) => Assert.Equal(warning, await ObjectionAsync(file));
 
     [Theory]
     [InlineData("BkToCstmrStmt", "Stmt", "OPBD 1|CLBD 6|CLAV 9", null)]
@@ -65,7 +65,7 @@ public class DialectTests
         var file = $"<Document><{root}><{part}>{string.Concat(stated)}{Entry}{pending}</{part}></{root}></Document>";
 
         Assert.Equal("bank 500 in 1", await Downloads.OutcomeAsync(file, ""));
-        Assert.Equal(gap, (await WarningAsync(file))?.Split(' ')[0]);
+        Assert.Equal(gap, (await ObjectionAsync(file))?.Split(' ')[0]);
         Assert.Equal(["E-1", "RF18"], (await FirstAsync(file)).Line.References);
     }
 
@@ -79,7 +79,7 @@ public class DialectTests
             "</STMTRS>",
             $"<DTEND>20260331<LEDGERBAL><BALAMT>{balance}<DTASOF>{day}</LEDGERBAL><BAL><NAME>Opening balance<VALUE>10</BAL></STMTRS>");
 
-        Assert.Equal(gap, (await WarningAsync(file))?.Split(' ')[0]);
+        Assert.Equal(gap, (await ObjectionAsync(file))?.Split(' ')[0]);
     }
 
     [Theory]
@@ -105,8 +105,8 @@ public class DialectTests
     public async Task A_transaction_of_OFX_without_its_end_is_not_lost(string missing, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(Ofx.Of("a -4.00|b -2.00").Replace(missing, ""), ""));
 
-    private static async Task<string?> WarningAsync(string file) =>
-        await Downloads.WarningAsync(await Downloads.MapOfAsync(file, ""), file);
+    private static async Task<string?> ObjectionAsync(string file) =>
+        await Downloads.ObjectionAsync(await Downloads.MapOfAsync(file, ""), file);
 
     private static async Task<MappedRow> FirstAsync(string file) =>
         (await Maps.ReadAsync(await Downloads.MapOfAsync(file, ""), Encoding.UTF8.GetBytes(file)))[0];

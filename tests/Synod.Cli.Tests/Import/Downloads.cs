@@ -22,6 +22,15 @@ internal static class Downloads
             new StatementFile(new MemoryStream(content), CancellationToken.None), Answers(answers), Today, scratch);
     }
 
+    /// <summary>Suggests a mapping, and tries it on the whole file.</summary>
+    public static async Task<(Suggestion Suggestion, Rehearsal? Run)> TryAsync(byte[] content, string answers, string? netChange = null)
+    {
+        using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
+        var figures = netChange is null ? null : new Choices([(ControlTotals.NetChange, netChange)]);
+        return await Rehearsal.SuggestAsync(
+            new StatementFile(new MemoryStream(content), CancellationToken.None), Answers(answers), Today, scratch, figures);
+    }
+
     /// <summary>The mapping that is suggested for a file, as its text is read back.</summary>
     public static async Task<ImportMap> MapOfAsync(string text, string answers) =>
         ImportMap.Parse(MapText.Write(await SuggestAsync(Encoding.UTF8.GetBytes(text), answers)));
@@ -31,7 +40,7 @@ internal static class Downloads
     /// <summary>A file's result by its suggested mapping; or a question mark, and the answers that its questions take.</summary>
     public static async Task<string> OutcomeAsync(byte[] content, string answers)
     {
-        var suggestion = await SuggestAsync(content, answers);
+        var (suggestion, _) = await TryAsync(content, answers);
         if (suggestion.Questions.Count == 0)
         {
             return await OutcomeAsync(ImportMap.Parse(MapText.Write(suggestion)), content);
@@ -42,9 +51,17 @@ internal static class Downloads
             "; ", suggestion.Questions.Select(q => string.Join(" | ", q.Readings.Select(r => $"{r.Option} {r.Value}".Trim()))));
     }
 
-    /// <summary>The balances without those of income and expenses, the number of transactions, and the lines that are refused.</summary>
+    /// <summary>
+    /// The balances without those of income and expenses, the number of transactions, and the lines that are refused; or what stops the
+    /// import.
+    /// </summary>
     public static async Task<string> OutcomeAsync(ImportMap map, byte[] content)
     {
+        if (await FindUnaccountedAsync(map, content) is [var finding, ..])
+        {
+            return $"stopped by {finding.Answers[0].Value}";
+        }
+
         var (tally, target, _) = await RunAsync(map, content);
         var balances = target.Balances
             .Where(b => map.Journal is not null || b.Account.Split(':')[0] is not ("income" or "expenses"))
@@ -53,8 +70,11 @@ internal static class Downloads
         return $"{string.Join(", ", balances)} in {tally.New}{refused}";
     }
 
-    public static async Task<string?> WarningAsync(ImportMap map, string text) =>
-        (await RunAsync(map, Encoding.UTF8.GetBytes(text))).Warning;
+    /// <summary>The facts that stop the import of a file, one a line; null if none does.</summary>
+    public static async Task<string?> ObjectionAsync(ImportMap map, string text) =>
+        await FindUnaccountedAsync(map, Encoding.UTF8.GetBytes(text)) is [_, ..] findings
+            ? string.Join('\n', findings.Select(finding => finding.Fact))
+            : null;
 
     /// <summary>A dry run with control totals, each a net change or an option with its figure: <c>--money-in 5</c>.</summary>
     public static async Task<Rehearsal> RunAsync(ImportMap map, byte[] content, params string[] figures)
@@ -67,5 +87,18 @@ internal static class Downloads
             : (ControlTotals.NetChange, text));
         var control = new ControlTotals(new Choices(given), ledger, null);
         return await Rehearsal.RunAsync(map, file, scratch, ledger.Calendar, new ImportTally(), new DryRun(), control: control);
+    }
+
+    private static async Task<IReadOnlyList<Finding>> FindUnaccountedAsync(ImportMap map, byte[] content)
+    {
+        try
+        {
+            await RunAsync(map, content);
+            return [];
+        }
+        catch (UnaccountedException exception)
+        {
+            return exception.Findings;
+        }
     }
 }

@@ -37,9 +37,9 @@ public sealed class MisreadingTests
         var one = BankFormats.Of("mt940", "");
         var (map, two) = (await Downloads.MapOfAsync(one, ""), one + one.Replace(":25:77", ":25:78", StringComparison.Ordinal));
 
-        Assert.Contains("'77' and '78' in 'account' go to one account", await Downloads.WarningAsync(map, two));
-        Assert.Null(await Downloads.WarningAsync(await Downloads.MapOfAsync(two, ""), two));
-        Assert.Contains("adds 'Total Fees'", await Downloads.WarningAsync(await Downloads.MapOfAsync(fees, Answers), fees));
+        Assert.Contains("'77' and '78' in 'account' go to one account", await Downloads.ObjectionAsync(map, two));
+        Assert.Null(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(two, ""), two));
+        Assert.Contains("adds 'Total Fees'", await Downloads.ObjectionAsync(await Downloads.MapOfAsync(fees, Answers), fees));
     }
 
     [Theory]

@@ -61,7 +61,7 @@ public sealed class ProviderReportTests
         var text = MapText.Write(await Downloads.SuggestAsync(Encoding.UTF8.GetBytes("Date,Amount,Status" + Pending), Dollars));
         var saved = ImportMap.Parse(text.Replace("\"Status\"", "\"trace_id_status\"", StringComparison.Ordinal));
 
-        var warning = await Downloads.WarningAsync(saved, "Date,Amount,trace_id_status" + Pending);
+        var warning = await Downloads.ObjectionAsync(saved, "Date,Amount,trace_id_status" + Pending);
 
         Assert.Contains("leaves out lines by 'trace_id_status'", warning, StringComparison.Ordinal);
     }

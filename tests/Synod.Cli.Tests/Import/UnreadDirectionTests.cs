@@ -24,14 +24,14 @@ public sealed class UnreadDirectionTests
     private static readonly string[] OutgoingWords = ["DR", "debit", "Buy", "PURCHASE", "Withdrawal", "Lastschrift", "支出"];
 
     [Fact]
-    public async Task A_mark_in_a_column_that_was_empty_in_the_first_month_brings_a_warning()
+    public async Task A_mark_in_a_column_that_was_empty_in_the_first_month_stops_the_import()
     {
         const string Next = Card + "2025-11-20,Payment received,900.00,CR\n";
         var map = await Downloads.MapOfAsync(Card, "--asset INR --positive out");
 
-        Assert.Null(await Downloads.WarningAsync(map, Card));
-        Assert.StartsWith("line 4 has 'CR' in 'BillingAmountSign'", await Downloads.WarningAsync(map, Next), StringComparison.Ordinal);
-        Assert.Null(await Downloads.WarningAsync(await Downloads.MapOfAsync(Next, "--asset INR"), Next));
+        Assert.Null(await Downloads.ObjectionAsync(map, Card));
+        Assert.StartsWith("line 4 has 'CR' in 'BillingAmountSign'", await Downloads.ObjectionAsync(map, Next), StringComparison.Ordinal);
+        Assert.Null(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(Next, "--asset INR"), Next));
         Assert.Equal("bank 0 in 3", await Downloads.OutcomeAsync(Next, "--asset INR"));
     }
 
@@ -44,13 +44,14 @@ public sealed class UnreadDirectionTests
     [InlineData("Grade", "D", "1000.00", false)]
     [InlineData("Type", "Refund", "1000.00", true)]
     [InlineData("Type", "Refund", "-1000.00", false)]
-    public async Task A_word_brings_a_warning_only_if_it_contradicts_its_line(string column, string word, string amount, bool warns)
+    public async Task A_word_stops_a_mapping_without_kinds_only_if_it_contradicts_its_line(string column, string word, string amount, bool stops)
     {
         var file = $"Date,{column},Amount\n2026-10-01,,2000.00\n2026-10-02,{word},{amount}\n2026-10-05,,550.00\n2026-10-09,,-300.00\n";
 
-        var warning = await Downloads.WarningAsync(await Downloads.MapOfAsync(file, "--asset EUR --positive in"), file);
+        var map = await Downloads.MapOfAsync("Date,Amount\n2026-09-01,2000.00\n", "--asset EUR --positive in");
+        var objection = await Downloads.ObjectionAsync(map, file);
 
-        Assert.Equal(warns, warning?.StartsWith($"line 3 has '{word}' in '{column}'", StringComparison.Ordinal) ?? false);
+        Assert.Equal(stops, objection?.StartsWith($"line 3 has '{word}' in '{column}'", StringComparison.Ordinal) ?? false);
     }
 
     [Fact]
@@ -58,8 +59,8 @@ public sealed class UnreadDirectionTests
     {
         const string File = "Date,Text,Amount\n2026-10-01,Deposit,-900.00\n2026-10-02,Tea,-4.00\n";
 
-        Assert.NotNull(await Downloads.WarningAsync(await Downloads.MapOfAsync(File, "--asset EUR"), File));
-        Assert.Null(await Downloads.WarningAsync(await Downloads.MapOfAsync(File, "--asset EUR --category deposit=landlord"), File));
+        Assert.NotNull(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(File, "--asset EUR"), File));
+        Assert.Null(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(File, "--asset EUR --category deposit=landlord"), File));
     }
 
     [Theory]
@@ -71,13 +72,13 @@ public sealed class UnreadDirectionTests
         Assert.Equal(outcome, await Downloads.OutcomeAsync(Wallet + lines, $"--asset USD --booked CARD_CHARGED {answers}"));
 
     [Fact]
-    public async Task A_saved_mapping_warns_of_a_refund_that_it_leaves_out()
+    public async Task A_saved_mapping_stops_at_a_refund_that_it_leaves_out()
     {
         var map = await Downloads.MapOfAsync(Wallet, "--asset USD --booked CARD_CHARGED");
 
-        var warning = await Downloads.WarningAsync(map, Wallet + Refund);
+        var objection = await Downloads.ObjectionAsync(map, Wallet + Refund);
 
-        Assert.StartsWith("line 4 has 'CARD REFUNDED' in 'Status', and is left out", warning, StringComparison.Ordinal);
+        Assert.StartsWith("line 4 has 'CARD REFUNDED' in 'Status', and is left out", objection, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,7 +99,7 @@ public sealed class UnreadDirectionTests
             var saved = await Downloads.MapOfAsync(Write(""), $"--asset EUR {answers}");
             var suggestion = await Downloads.SuggestAsync(Encoding.UTF8.GetBytes(Write(word)), $"--asset EUR {answers}");
 
-            Assert.Null(await Downloads.WarningAsync(saved, Write("")));
+            Assert.Null(await Downloads.ObjectionAsync(saved, Write("")));
             Assert.True(await NoticesAsync(saved, Write(word), word), $"seed {seed}, saved\n{Write(word)}");
             Assert.True(
                 suggestion.Questions.Count > 0 || await NoticesAsync(MapVersion2.Read(suggestion.Document), Write(word), word),
@@ -109,9 +110,7 @@ public sealed class UnreadDirectionTests
     private static string AmountOf(Random random) => (random.Next(1, 100_000) / 100m).ToString("0.00", CultureInfo.InvariantCulture);
 
     // A line with a cell beyond the named columns is refused.
-    private static async Task<bool> NoticesAsync(ImportMap map, string file, string word)
-    {
-        var run = await Downloads.RunAsync(map, Encoding.UTF8.GetBytes(file));
-        return run.Tally.Refused == 1 || run.Warning?.Contains($"'{word}'", StringComparison.Ordinal) == true;
-    }
+    private static async Task<bool> NoticesAsync(ImportMap map, string file, string word) =>
+        (await Downloads.ObjectionAsync(map, file))?.Contains($"'{word}'", StringComparison.Ordinal)
+        ?? (await Downloads.RunAsync(map, Encoding.UTF8.GetBytes(file))).Tally.Refused == 1;
 }

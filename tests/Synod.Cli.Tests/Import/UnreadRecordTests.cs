@@ -1,5 +1,3 @@
-using System.Text;
-
 namespace Synod.Import.Tests;
 
 /// <summary>A camt, MT940 or OFX file has records with an amount that are no statement lines.</summary>
@@ -16,12 +14,14 @@ public sealed class UnreadRecordTests
             + Buy + Buy + "<INCOME><INVTRAN><FITID>c</INVTRAN><TOTAL>12.00</INCOME></INVTRANLIST>"
             + "<INV401KBAL><TOTAL>412.00</INV401KBAL></INVSTMTRS></OFX>";
 
-        var warning = await Downloads.WarningAsync(await Downloads.MapOfAsync(File, ""), File);
+        var objection = await Downloads.ObjectionAsync(await Downloads.MapOfAsync(File, ""), File);
 
         Assert.Equal(
-            "2 records of the kind 'BUYSTOCK' are left out, since only statement lines are read. The first has the amount -600.00\n"
-            + "a record of the kind 'INCOME' with the amount 12.00 is left out, since only statement lines are read",
-            warning);
+            "2 records of the kind 'BUYSTOCK' have amounts such as -600.00, and only statement lines are read\n"
+            + "a record of the kind 'INCOME' has the amount 12.00, and only statement lines are read",
+            objection);
+        Assert.Equal("? skip INCOME", await Downloads.OutcomeAsync(File, "--skip BUYSTOCK"));
+        Assert.Equal("bank 100000 in 1", await Downloads.OutcomeAsync(File, "--skip BUYSTOCK --skip INCOME"));
     }
 
     [Theory]
@@ -29,11 +29,11 @@ public sealed class UnreadRecordTests
     [InlineData("camt", "<Ntry>", "<Intrst><Tax><Amt Ccy='EUR'>1.00</Amt></Tax></Intrst>")]
     [InlineData("mt940", "-\n", ":64:C250331EUR107,\n:65:C250401EUR107,\n:90C:1EUR7,\n:86:EUR7,00 were received\n")]
     [InlineData("ofx", "</STMTRS>", "<AVAILBAL><BALAMT>107<DTASOF>20250331</AVAILBAL>")]
-    public async Task Balances_and_sums_bring_no_warning(string format, string before, string record)
+    public async Task Balances_and_sums_stop_no_import(string format, string before, string record)
     {
         var file = BankFormats.Of(format, "").Replace(before, record + before, StringComparison.Ordinal);
 
-        Assert.Null(await Downloads.WarningAsync(await Downloads.MapOfAsync(file, ""), file));
+        Assert.Null(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(file, ""), file));
     }
 
     [Fact]
@@ -55,10 +55,9 @@ public sealed class UnreadRecordTests
             };
             var file = plain.Replace(before, record + before, StringComparison.Ordinal);
 
-            var run = await Downloads.RunAsync(await Downloads.MapOfAsync(plain, ""), Encoding.UTF8.GetBytes(file));
+            var objection = await Downloads.ObjectionAsync(await Downloads.MapOfAsync(plain, ""), file);
 
-            Assert.Equal(1, run.Tally.New);
-            Assert.Matches($"^a record of the kind '({name}|:..:)' with the amount {euros}[.,]{cents} is left out", run.Warning);
+            Assert.Matches($"^a record of the kind '({name}|:..:)' has the amount {euros}[.,]{cents},", objection);
         }
     }
 }

@@ -23,7 +23,7 @@ public sealed class EncodingOptionTests : IDisposable
         Assert.Contains(Refusal, refused.Error, StringComparison.Ordinal);
         Assert.False(File.Exists(Map));
 
-        await RunAsync("import", Statement, "--suggest", Map, "--encoding", "windows-1252");
+        await RunAsync("import", Statement, "--suggest", Map, "--yes", "--encoding", "windows-1252");
 
         AssertTexts(await RunAsync("import", Statement, "--map", Map, "--dry-run", "--json"));
     }
@@ -32,7 +32,7 @@ public sealed class EncodingOptionTests : IDisposable
     public async Task The_option_overrides_a_mapping_that_was_made_from_a_file_without_accents()
     {
         var plain = _directory.Write("plain", "Date,Reference,Type,Amount,Currency,Payee,Description\n2026-01-03,A0,Debit,1.00,EUR,A,a\n");
-        await RunAsync("import", plain, "--suggest", Map);
+        await RunAsync("import", plain, "--suggest", Map, "--yes");
 
         var refused = await RunAsync("import", Statement, "--map", Map, "--dry-run");
         Assert.Equal(ExitCode.Usage, refused.Code);

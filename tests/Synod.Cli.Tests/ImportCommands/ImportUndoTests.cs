@@ -18,7 +18,7 @@ public sealed class ImportUndoTests : IAsyncLifetime, IDisposable
         _server = await RunningServer.StartAsync(_directory["data"]);
         await _server.RunAsync("ledger create bank");
         _directory.Write("statement.csv", Rows);
-        await _server.RunAsync("import", Statement, "--suggest", Map);
+        await _server.RunAsync("import", Statement, "--suggest", Map, "--yes");
 
         // The account may not be overdrawn, so the order of the undoing matters.
         var map = await File.ReadAllTextAsync(Map);

@@ -156,7 +156,7 @@ public sealed class StatementFormatTests : IDisposable
     private async Task<JsonElement> ImportAsync(string name, byte[] content, params string[] answers)
     {
         await File.WriteAllBytesAsync(_directory[name], content);
-        var suggested = await RunAsync(["import", _directory[name], "--suggest", _directory["map.json"], .. answers]);
+        var suggested = await RunAsync(["import", _directory[name], "--suggest", _directory["map.json"], "--yes", .. answers]);
         var run = await RunAsync("import", _directory[name], "--map", _directory["map.json"], "--dry-run", "--json");
 
         Assert.True(run.Code == ExitCode.Ok, suggested.Out + suggested.Error + run.Out + run.Error);

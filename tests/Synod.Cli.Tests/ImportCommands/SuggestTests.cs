@@ -98,18 +98,20 @@ public sealed class SuggestTests : IDisposable
     }
 
     [Fact]
-    public async Task Suggestion_and_import_warn_of_a_gap_far_down_and_go_on()
+    public async Task A_gap_far_down_is_a_question_and_then_a_warning()
     {
         var (file, map) = (_directory["long.csv"], _directory["map.json"]);
         var lines = Enumerable.Range(1, 1_100).Where(n => n != 1_050).Select(n => $"2026-02-03,Rent,-1.00,-{n}.00");
         await File.WriteAllLinesAsync(file, lines.Prepend("Date,Text,Amount,Balance"));
 
+        var asked = await RunAsync("import", file, "--suggest", map, "--asset", "EUR");
         CliRun[] runs =
         [
-            await RunAsync("import", file, "--suggest", map, "--asset", "EUR", "--category", "rent=costs:rent"),
+            await RunAsync("import", file, "--suggest", map, "--asset", "EUR", "--category", "rent=costs:rent", "--gaps", "allow"),
             await RunAsync("import", file, "--map", map, "--dry-run", "--json"),
         ];
 
+        Assert.Contains("open: 1.00 is missing before line 1,051", asked.Out, StringComparison.Ordinal);
         Assert.All(runs, run => Assert.Equal(ExitCode.Ok, run.Code));
         Assert.All(runs, run => Assert.Contains("Warning: 1.00 is missing before line 1,051", run.Error, StringComparison.Ordinal));
         Assert.Equal(["bank -109900 EUR/2", "costs:rent 109900 EUR/2"], BalancesOf(runs[1].Json));

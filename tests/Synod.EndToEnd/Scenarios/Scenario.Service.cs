@@ -199,7 +199,7 @@ public partial class Scenario
         async Task<Answer> PreviewAsync(params string[] fields)
         {
             await bank.SendAsync(new("POST", "accounts", """{"id": "my:bank", "asset": "USD/2", "normalSide": "debit"}"""));
-            var import = await bank.SendAsync(Form("imports/preview", fields));
+            var import = await bank.SendAsync(Form("imports/preview", [.. fields, "yes=true"]));
             var reconciled = await bank.SendAsync(Form("reconciliations/preview", fields)).Is(200);
             Assert.Equal(import.At("transactions.*.id"), reconciled.At("openLines.*.id"));
             return import;

@@ -39,7 +39,7 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     public async Task It_says_what_a_dry_run_says_and_writes_nothing(string text)
     {
         var (file, map) = (_directory.Write("statement", text), _directory["map.json"]);
-        await CliRun.Of(["import", file, "--suggest", map], CliRun.NoNetwork);
+        await CliRun.Of(["import", file, "--suggest", map, "--yes"], CliRun.NoNetwork);
         var dryRun = JsonNode.Parse((await CliRun.Of(["import", file, "--map", map, "--dry-run", "--json"], CliRun.NoNetwork)).Out)!;
         var mapping = await File.ReadAllTextAsync(map);
 
@@ -69,6 +69,20 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
         var (file, map) = (_directory.Write("statement", text), _directory.Write("map.json", (string)preview["mapping"]!));
         var again = await CliRun.Of(["import", file, "--map", map, "--ledger", "home", "--server", _server.Addresses.Single()]);
         Assert.StartsWith("0 new, 1,500 already there, 0 refused", again.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_mapping_gives_no_transactions_until_it_is_confirmed()
+    {
+        var file = Encoding.UTF8.GetBytes(Card);
+        var open = await SendAsync(HttpStatusCode.OK, Route, Form(file, ("positive", "out")));
+        var again = await SendAsync(HttpStatusCode.OK, Route, Form(file, ("mapping", (string)open["mapping"]!)));
+        var proved = await SendAsync(HttpStatusCode.OK, Route, Form(file, ("positive", "out"), ("net-change", "-75.00")));
+
+        Assert.All([open, again], preview => Assert.Empty(preview["transactions"]!.AsArray()));
+        Assert.All([open, again], preview =>
+            Assert.Equal("net change of bank: -75.00 EUR", (string?)preview["questions"]![0]!["summary"]!.AsArray()[^1]));
+        Assert.NotEmpty(proved["transactions"]!.AsArray());
     }
 
     [Fact]
@@ -206,7 +220,7 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     }
 
     private Task<JsonNode> PreviewAsync(string text, params (string, string)[] parts) =>
-        SendAsync(HttpStatusCode.OK, Route, Form(Encoding.UTF8.GetBytes(text), parts));
+        SendAsync(HttpStatusCode.OK, Route, Form(Encoding.UTF8.GetBytes(text), [.. parts, ("yes", "true")]));
 
     private async Task<JsonNode> SendAsync(HttpStatusCode status, string route, HttpContent body)
     {

@@ -4,9 +4,9 @@ namespace Synod.Import;
 /// Finds the words of a table that contradict the direction in which a mapping books their lines, such as <c>CR</c> or <c>Buy</c> in a
 /// column that the mapping does not read. That column may have been empty in the month for which the mapping was written.
 /// </summary>
-internal sealed class UnreadDirections
+internal sealed class UnreadDirections : ILineAudit
 {
-    private const int MaxWarnings = 5;
+    private const int MaxFindings = 5;
 
     private readonly StatementTransfers _transfers;
     private readonly Column[] _columns;
@@ -17,7 +17,7 @@ internal sealed class UnreadDirections
     // The incoming lines less the outgoing ones, without those that are called refunds.
     private long _incomingLead;
 
-    private UnreadDirections(ImportMap map, StatementTransfers transfers, IReadOnlyList<string> header)
+    public UnreadDirections(ImportMap map, StatementTransfers transfers, IReadOnlyList<string> header)
     {
         var amounts = TableColumns.Find(header, transfers.AmountColumns, out _).Values.ToHashSet();
         var statuses = TableColumns.Find(header, map.Status.Select(status => status.Column), out _).Values.ToHashSet();
@@ -31,44 +31,9 @@ internal sealed class UnreadDirections
         ];
     }
 
-    /// <summary>Reads a table to its end, and returns a warning for each of the first words that contradict their lines.</summary>
-    public static async Task<IEnumerable<string>> FindWarningsAsync(ImportMap map, IReadOnlyList<string> header, MappedFile file)
-    {
-        if (map is not { File.Format: "csv" or "xlsx", Journal: null, Transfers: StatementTransfers transfers })
-        {
-            return [];
-        }
+    public IEnumerable<Finding> Findings => FindContradictions().OrderBy(mark => mark.Line).Take(MaxFindings).Select(Describe);
 
-        var directions = new UnreadDirections(map, transfers, header);
-        try
-        {
-            while (await file.ReadAsync() is { } row)
-            {
-                directions.Take(row);
-            }
-        }
-        catch (FormatException)
-        {
-            // The import reports the fault when it gets there.
-        }
-
-        return directions.FindContradictions().OrderBy(mark => mark.Line).Take(MaxWarnings).Select(Describe);
-    }
-
-    private static string Describe(Mark mark)
-    {
-        var place = $"line {mark.Line.Grouped()} has '{mark.Cell}' in '{mark.Column.Name}'";
-        if (mark.Column.IsStatus)
-        {
-            return $"{place}, and is left out as taken back: "
-                + "if it is the refund itself, add that word to 'booked' in the mapping's 'status'";
-        }
-
-        return $"{place}, which the mapping does not explain, and counts as {(mark.IsIncoming ? "incoming" : "outgoing")} money: "
-            + "if that is wrong, suggest a new mapping without --positive, or correct the signs of such lines";
-    }
-
-    private void Take(MappedRow row)
+    public void Take(MappedRow row)
     {
         // The money of a card's account comes in as a debit too, although that account may be credit-normal.
         var booked = row.Withdrawn ?? row;
@@ -84,19 +49,34 @@ internal sealed class UnreadDirections
         foreach (var column in _columns)
         {
             var cell = row.Line.Fields.ElementAtOrDefault(column.At) ?? "";
-            if (column.IsStatus != isLeftOut || column.FindWord(cell) is not { } word)
+            if (column.IsStatus != isLeftOut || WrittenNumber.IsEmpty(cell) || column.FindWord(cell) is not { } word)
             {
                 continue;
             }
 
             isRefund |= DirectionWords.IsRefund(word);
-            if (!_transfers.HasRuleFor(column.Name, cell))
+            if (!_transfers.Explains(column.Name, cell))
             {
                 _marks.TryAdd((column.At, word, sign > 0), new Mark(column, word, cell, row.Line.Number, IsIncoming: sign > 0));
             }
         }
 
         _incomingLead += isRefund || isLeftOut ? 0 : sign;
+    }
+
+    private static Finding Describe(Mark mark)
+    {
+        var place = $"line {mark.Line.Grouped()} has '{mark.Cell}' in '{mark.Column.Name}'";
+        if (!mark.Column.IsStatus)
+        {
+            return Finding.OfKind($"{place}, but counts as {(mark.IsIncoming ? "incoming" : "outgoing")} money", mark.Cell);
+        }
+
+        return new Finding(
+            $"{place}, and is left out as taken back",
+            "add that word to 'booked' in the mapping's 'status' if the line is the refund itself, and else to 'notBooked'",
+            "Is it the refund itself, and so booked?",
+            (AnswerOption.Booked, mark.Cell), (AnswerOption.NotBooked, mark.Cell));
     }
 
     private IEnumerable<Mark> FindContradictions()

@@ -1,0 +1,45 @@
+namespace Synod.Import;
+
+/// <summary>A part of a file that its mapping does not account for.</summary>
+/// <param name="Fact">What the file has, as a clause.</param>
+/// <param name="Remedy">How to account for it in the mapping, as a clause.</param>
+/// <param name="Question">What <c>--suggest</c> asks about it.</param>
+/// <param name="Answers">The answers to that question.</param>
+internal sealed record Finding(string Fact, string Remedy, string Question, params (AnswerOption Option, string Value)[] Answers)
+{
+    /// <summary>True for a place where the lines do not add up to the file's balances.</summary>
+    public bool IsGap => Answers is [var (option, _)] && option == AnswerOption.Gaps;
+
+    /// <param name="places">Where the lines do not add up.</param>
+    public static Finding OfGaps(IEnumerable<string> places) => new(
+        string.Join("; ", places),
+        "download the whole statement, correct the mapping, or set \"allowGaps\": true in its 'transaction'",
+        "Should files with gaps be imported all the same?",
+        (AnswerOption.Gaps, "allow"));
+
+    /// <summary>A table, a sheet or a kind of record that has amounts and is not read.</summary>
+    /// <param name="name">Its name in the mapping's <c>skip</c>.</param>
+    public static Finding OfUnread(string fact, string name) => new(
+        fact, $"book that separately, and add \"{name}\" to the mapping's 'skip'", "Should that be skipped?", (AnswerOption.Skip, name));
+
+    /// <summary>A value of a column whose effect the mapping does not state.</summary>
+    public static Finding OfKind(string fact, string value) => new(
+        fact,
+        "list that value under 'booked', 'in' or 'out' in the mapping's 'kinds', or leave such lines out with 'ignore'",
+        "Are such lines booked as they are read, always incoming, always outgoing, or left out?",
+        (AnswerOption.Booked, value), (AnswerOption.In, value), (AnswerOption.Out, value), (AnswerOption.NotBooked, value));
+
+    public OpenQuestion ToQuestion() => new(
+        $"{char.ToUpperInvariant(Fact[0])}{Fact[1..]}. {Question} "
+        + $"Say {string.Join(" or ", Answers.Select(answer => SuggestAnswers.Typed(answer.Option, answer.Value)))}.",
+        [.. Answers.Select(answer => new OpenReading(answer.Option.Name, answer.Value, null))]);
+}
+
+/// <summary>A mapping does not account for the whole file.</summary>
+internal sealed class UnaccountedException(IReadOnlyList<Finding> findings) : FormatException(
+    "the mapping does not account for the whole file, so nothing was sent.\n"
+    + string.Concat(findings.Select(finding => $"  - {finding.Fact}: {finding.Remedy}\n"))
+    + "Change the mapping, or run --suggest on this file and answer its questions")
+{
+    public IReadOnlyList<Finding> Findings => findings;
+}
