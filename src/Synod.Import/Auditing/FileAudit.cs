@@ -50,13 +50,14 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
             return [];
         }
 
+        var faults = new MapFaults(map, transfers, header);
         ILineAudit[] audits = map.File.Format is "csv" or "xlsx"
             ?
             [
-                new MapFaults(map, transfers, header), new UnusedColumns(map, transfers, header), new NewKinds(transfers, header),
+                faults, new UnusedColumns(map, transfers, header), new NewKinds(transfers, header),
                 new UnreadDirections(map, transfers, header),
             ]
-            : [new MapFaults(map, transfers, header)];
+            : [faults];
         var lines = new Dictionary<AccountId, long>();
         while (await file.ReadAsync() is { } row)
         {
@@ -68,7 +69,10 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
         }
 
         var isProved = lines.Count > 0 && lines.All(account => coverage.DoubtOf(account.Key, account.Value) is null);
-        return isProved ? [] : audits.SelectMany(audit => audit.Findings).DistinctBy(finding => finding.Answers[0]);
+        var findings = isProved ? [] : audits.SelectMany(audit => audit.Findings);
+
+        // The statements of two accounts each fit their own balances.
+        return findings.Append(faults.MergedAccounts).OfType<Finding>().DistinctBy(finding => finding.Answers[0]);
     }
 }
 

@@ -8,14 +8,16 @@ internal sealed class MapFaults(ImportMap map, StatementTransfers transfers, IRe
 
     // The first account of each currency. Accounts of different currencies stay apart anyway.
     private readonly Dictionary<string, string> _accounts = [];
-    private Finding? _merged;
+
+    /// <summary>The finding that the lines of several accounts go to one; null if they do not.</summary>
+    public Finding? MergedAccounts { get; private set; }
 
     /// <summary>The names of columns raise a doubt only if nobody has seen what the mapping books.</summary>
-    public IEnumerable<Finding> Findings => (map.IsConfirmed is null ? FindByNames() : []).Append(_merged).OfType<Finding>();
+    public IEnumerable<Finding> Findings => map.IsConfirmed is null ? FindByNames() : [];
 
     public void Take(MappedRow row)
     {
-        if (_merged is not null || _accountsAt is not { } at || row.Transaction is null
+        if (MergedAccounts is not null || _accountsAt is not { } at || row.Transaction is null
             || row.Line.Fields.ElementAtOrDefault(at) is not [_, ..] account)
         {
             return;
@@ -24,7 +26,7 @@ internal sealed class MapFaults(ImportMap map, StatementTransfers transfers, IRe
         var currency = map.Currency is { } column ? new LineValues(_positions, row.Line.Fields)[column] : "";
         if (!_accounts.TryAdd(currency, account) && _accounts[currency] != account)
         {
-            _merged = new Finding(
+            MergedAccounts = new Finding(
                 $"the lines of '{_accounts[currency]}' and '{account}' in '{header[at]}' go to one account",
                 $"put {{{header[at]}}} into the mapping's 'account', or if they are one account, add the column to 'unrelated'",
                 "Are they one account?",
@@ -48,7 +50,7 @@ internal sealed class MapFaults(ImportMap map, StatementTransfers transfers, IRe
     private static bool IsCurrencyOfFee(string column) =>
         new ColumnName(column) is var name && name.Is(ColumnRole.Fee) && name.Is(ColumnRole.Currency);
 
-    private IEnumerable<Finding?> FindByNames()
+    private IEnumerable<Finding> FindByNames()
     {
         var added = transfers.Fees.Where(fee => fee.Columns.Count > 1).SelectMany(fee => fee.Columns);
         if (added.Where(column => new ColumnName(column).IsTotal).ToArray() is [var total])

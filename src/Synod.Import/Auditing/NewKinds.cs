@@ -1,6 +1,9 @@
 namespace Synod.Import;
 
-/// <summary>Finds the values of a mapping's <c>kinds</c> columns whose effect it does not state.</summary>
+/// <summary>
+/// Finds the values of a mapping's <c>kinds</c> columns whose effect it does not state. A word such as <c>Credit</c> states its own, and
+/// <see cref="UnreadDirections"/> holds its lines to that.
+/// </summary>
 internal sealed class NewKinds : ILineAudit
 {
     private const int MaxFindings = 10;
@@ -26,9 +29,9 @@ internal sealed class NewKinds : ILineAudit
         foreach (var (kinds, at) in _columns)
         {
             var value = row.Line.Fields[at];
-            if (!WrittenNumber.IsEmpty(value) && !kinds.Lists(value))
+            if (!WrittenNumber.IsEmpty(value) && !kinds.Lists(value) && !DirectionWords.IsClear(value))
             {
-                var fact = $"line {row.Line.Number.Grouped()} has '{value}' in '{kinds.Column}', which is new to the mapping";
+                var fact = $"line {row.Line.Number.Grouped()} has '{value}' in '{kinds.Column}', which the mapping does not list";
                 _found.TryAdd(value, Finding.OfKind(fact, value));
             }
         }

@@ -30,7 +30,7 @@ internal sealed class UnusedColumns : ILineAudit
 
     public void Take(MappedRow row)
     {
-        if (row.Transaction is null)
+        if (row.Transaction is null && !row.IsZero)
         {
             return;
         }

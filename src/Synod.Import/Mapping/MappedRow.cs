@@ -10,6 +10,9 @@ internal sealed record MappedRow(TableRow Line, SubmitTransaction? Transaction, 
     /// <summary>True if the mapping leaves it out on purpose.</summary>
     public bool IsIgnored { get; init; }
 
+    /// <summary>True if it is left out only because it moves nothing.</summary>
+    public bool IsZero { get; init; }
+
     /// <summary>The further lines of a journal's entry. They share the fate of the first.</summary>
     public IReadOnlyList<TableRow> OtherLines { get; init; } = [];
 

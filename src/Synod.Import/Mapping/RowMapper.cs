@@ -86,6 +86,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             return map.Ignores.HasFlag(Ignorable.Zero)
                 ? LeaveOut(line, "its amount is zero") with
                 {
+                    IsZero = true,
                     Asset = read.Asset,
                     Account = move.Account,
                     Balance = TryBalance(values, read.Asset, out var stated, out _) ? stated : null,

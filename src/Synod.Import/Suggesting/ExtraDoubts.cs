@@ -51,8 +51,10 @@ internal sealed class ExtraDoubts(StatementColumns columns, AmountSource source,
             return column.Says.Is(ColumnRole.Extra) && !column.IsCode;
         }
 
-        // The parts of a total fee are booked with it.
-        if (column.Says.Is(ColumnRole.Fee) && source.Fees.Count > 0)
+        // The parts of a total fee are booked with it, and an amount that was not chosen is another form of the one that was.
+        var isOtherForm = (column.Says.Is(ColumnRole.Amount) || column.Says.Is(ColumnRole.Net)) && !column.Says.IsOfCharge
+            && columns.Table.IsFull(column);
+        if (isOtherForm || (column.Says.Is(ColumnRole.Fee) && source.Fees.Count > 0))
         {
             return false;
         }

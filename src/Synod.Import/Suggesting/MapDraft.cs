@@ -102,7 +102,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         if (ZoneQuestion() is { } ofZone)
         {
             questions.Add(ofZone);
-            document = document with { Dates = new(document.Dates!) { [columns.Date.Name] = new(MapVersion2.Open) } };
+            document = document with { Skip = [MapVersion2.Open] };
         }
 
         var transaction = document.Transaction;
@@ -113,7 +113,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             {
                 Transaction = transaction with { Metadata = metadata, AllowGaps = answers.Of(AnswerOption.Gaps) == "allow" },
                 Unrelated = document.Journal is null ? UnrelatedIn(document) : null,
-                Skip = answers.AllOf(AnswerOption.Skip) is [_, ..] skipped ? skipped : null,
+                Skip = answers.AllOf(AnswerOption.Skip) is [_, ..] skipped ? [.. skipped, .. document.Skip ?? []] : document.Skip,
                 Confirmed = false,
                 Accounts = [.. document.Accounts.Where(a => transaction.Fee is not null || document.Journal is not null || !IsOfFees(a))],
             },
@@ -158,8 +158,12 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         var transaction = document.Transaction;
         var fees = (transaction.Extras ?? []).Append(transaction.Fee).SelectMany(fee => fee?.Columns() ?? []);
         string?[] used = [transaction.Amount.Column, transaction.Amount.In, transaction.Amount.Out, transaction.Balance, .. fees];
+
+        // A net amount includes whatever the other columns will have.
+        var hasNet = transaction.Fee?.Net is not null || new ColumnName(transaction.Amount.Column ?? "").Is(ColumnRole.Net);
+        bool IsUnused(ColumnStudy c) => hasNet ? c.IsNumber || (c.Filled == 0 && c.Says.IsOfCharge) : c.IsNumber && c.NonZero > 0;
         bool IsUnrelated(ColumnStudy c) => answers.Has(AnswerOption.Unrelated, c.Name) || (!columns.IsOfStatementFormat
-            && !c.Says.IsBalanceAfter && ((c.IsNumber && c.NonZero > 0) || c.Says.Is(ColumnRole.Foreign) || c.Says.Is(ColumnRole.Measure)));
+            && !c.Says.IsBalanceAfter && (IsUnused(c) || c.Says.Is(ColumnRole.Foreign) || c.Says.Is(ColumnRole.Measure)));
         return [.. columns.All.Where(c => !used.Contains(c.Name) && IsUnrelated(c)).Select(c => c.Name).Union(document.Unrelated ?? [])];
     }
 

@@ -47,6 +47,9 @@ internal static class DirectionWords
     /// <summary>True for a word in our spelling that is so short that it often means something else.</summary>
     public static bool IsAmbiguous(string word) => word.Length <= 2 && word is not ("cr" or "dr") && char.IsAscii(word[0]);
 
+    /// <summary>True for a text that is a word of direction and nothing else.</summary>
+    public static bool IsClear(string text) => FindWhole(text) is { } word && !IsAmbiguous(word);
+
     /// <summary>True for a word in our spelling that means a refund, which may go either way.</summary>
     public static bool IsRefund(string word) => Refunds.Contains(word);
 

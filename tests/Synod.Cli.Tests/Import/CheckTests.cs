@@ -34,7 +34,7 @@ public class CheckTests
     [InlineData("Date,Amount,Currency,Balance\n2026-03-02,-4.00,EUR,6.00\n2026-03-03,-2.00,CHF,8.00\n2026-03-04,-1.00,EUR,5.00\n",
         Uncovered, Checked)]
     public async Task An_account_is_checked_only_if_balances_cover_all_its_lines(string file, params string[] details) =>
-        Assert.Equal(details, (await RunAsync(file, "")).Checks.Select(check => check.Detail));
+        Assert.Equal(details, (await RunAsync(file, "--gaps allow")).Checks.Select(check => check.Detail));
 
     [Fact]
     public async Task A_foreign_line_in_a_statement_brings_a_warning()
@@ -46,7 +46,7 @@ public class CheckTests
         var run = await RunAsync(
             "<?xml version='1.0'?><Document xmlns='urn:iso:std:iso:20022:tech:xsd:camt.053.001.02'><BkToCstmrStmt><Stmt>"
             + $"{Balance("OPBD")}{Balance("CLBD")}<Ntry>{Money("CHF")}<Sts>BOOK</Sts><BookgDt><Dt>2026-03-02</Dt></BookgDt></Ntry>"
-            + "</Stmt></BkToCstmrStmt></Document>", "");
+            + "</Stmt></BkToCstmrStmt></Document>", "--gaps allow");
 
         Assert.EndsWith("cannot be checked: its balances are in EUR, and it has a line in CHF", run.Warning, StringComparison.Ordinal);
         Assert.Null(Assert.Single(run.Checks).CheckedBy);

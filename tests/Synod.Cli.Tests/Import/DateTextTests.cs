@@ -56,7 +56,7 @@ public class DateTextTests
     [InlineData("2026-03-02 10:00:00 +0530", "2026-03-02T04:30:00Z")]
     [InlineData("Mon, 02 Mar 2026 10:00 CET", "2026-03-02T09:00:00Z")]
     [InlineData("20260302120000[0:GMT]|20260302120000.000[-5:EST]", "2026-03-02T17:00:00Z")]
-    [InlineData("2026-03-02 10:00 IST", "2026-03-02T10:00:00Z")]
+    [InlineData("2026-03-02 10:00 Asia/Dubai", "2026-03-02T10:00:00Z")]
     [InlineData("Feb 12 2026  9:00AM|Mar  2 2026  1:05\u202FPM", "2026-03-02T13:05:00Z")]
     [InlineData("2026-03-01|2026-03-02 10:00|2026-03-03|2026-03-03 11:00", "2026-03-03T11:00:00Z")]
     [InlineData("Pending|Pending|Pending|2  Sept  2026", "2026-09-02T00:00:00Z")]

@@ -22,7 +22,7 @@ public class DialectTests
     [InlineData("2603020302DR\n4,00N062NONREF")]
     [InlineData("260302RC4,00NTRFNONREF\n:61:260303EC9,00NTRFNONREF")]
     public async Task A_line_of_MT940_needs_only_date_direction_and_amount(string line, int lines = 1) =>
-        Assert.Equal($"bank -400 in {lines}", await Downloads.OutcomeAsync($"{Opening}:61:{line}\n:86:Tea\n", ""));
+        Assert.Equal($"bank -400 in {lines}", await Downloads.OutcomeAsync($"{Opening}:61:{line}\n:86:Tea\n", "--gaps allow"));
 
     [Theory]
     [InlineData("260302D4")]
@@ -64,7 +64,7 @@ public class DialectTests
         var pending = Entry.Replace("<ValDt>", "<Sts>PDNG</Sts><ValDt>");
         var file = $"<Document><{root}><{part}>{string.Concat(stated)}{Entry}{pending}</{part}></{root}></Document>";
 
-        Assert.Equal("bank 500 in 1", await Downloads.OutcomeAsync(file, ""));
+        Assert.Equal("bank 500 in 1", await Downloads.OutcomeAsync(file, "--gaps allow"));
         Assert.Equal(gap, (await ObjectionAsync(file))?.Split(' ')[0]);
         Assert.Equal(["E-1", "RF18"], (await FirstAsync(file)).Line.References);
     }

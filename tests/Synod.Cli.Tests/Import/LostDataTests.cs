@@ -32,7 +32,7 @@ public sealed class LostDataTests
         var map = await Downloads.MapOfAsync("Date,Amount,Fee\n2026-03-14,35.00,1.00\n", $"{Answers} --fee extra");
 
         Assert.Equal(
-            " in 0, refused 2", await Downloads.OutcomeAsync(map, "Date,Amount,Fee,Paid out\n2026-04-14,,1.00,30.00\n"u8.ToArray()));
+            "stopped by Paid out", await Downloads.OutcomeAsync(map, "Date,Amount,Fee,Paid out\n2026-04-14,,1.00,30.00\n"u8.ToArray()));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ public sealed class MisreadingTests
         (await Assert.ThrowsAsync<FormatException>(() => Downloads.OutcomeAsync("Date,Amount\n25W12,-4.00\n", Answers))).Message);
 
     [Fact]
-    public async Task A_mapping_that_merges_accounts_or_adds_a_total_brings_a_warning()
+    public async Task A_mapping_that_merges_accounts_or_adds_a_total_stops_the_import()
     {
         const string fees = "Date,Amount,Fixed Fee,Card Fee,Total Fees" + Fees + "1.00";
         var one = BankFormats.Of("mt940", "");
@@ -39,7 +39,8 @@ public sealed class MisreadingTests
 
         Assert.Contains("'77' and '78' in 'account' go to one account", await Downloads.ObjectionAsync(map, two));
         Assert.Null(await Downloads.ObjectionAsync(await Downloads.MapOfAsync(two, ""), two));
-        Assert.Contains("adds 'Total Fees'", await Downloads.ObjectionAsync(await Downloads.MapOfAsync(fees, Answers), fees));
+        var saved = await Downloads.MapOfAsync(fees, Answers) with { IsConfirmed = null };
+        Assert.Contains("adds 'Total Fees'", await Downloads.ObjectionAsync(saved, fees));
     }
 
     [Theory]

@@ -56,14 +56,14 @@ public sealed class ProviderReportTests
         Assert.Equal(outcome, await Downloads.OutcomeAsync("Date,Amount," + rest, $"{Dollars} {answers}"));
 
     [Fact]
-    public async Task A_saved_mapping_with_the_status_of_something_else_brings_a_warning()
+    public async Task A_saved_mapping_with_the_status_of_something_else_stops_the_import()
     {
         var text = MapText.Write(await Downloads.SuggestAsync(Encoding.UTF8.GetBytes("Date,Amount,Status" + Pending), Dollars));
         var saved = ImportMap.Parse(text.Replace("\"Status\"", "\"trace_id_status\"", StringComparison.Ordinal));
 
-        var warning = await Downloads.ObjectionAsync(saved, "Date,Amount,trace_id_status" + Pending);
+        var objection = await Downloads.ObjectionAsync(saved with { IsConfirmed = null }, "Date,Amount,trace_id_status" + Pending);
 
-        Assert.Contains("leaves out lines by 'trace_id_status'", warning, StringComparison.Ordinal);
+        Assert.Contains("leaves out lines by 'trace_id_status'", objection, StringComparison.Ordinal);
     }
 
     [Theory]

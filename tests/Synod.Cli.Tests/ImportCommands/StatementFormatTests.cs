@@ -119,7 +119,7 @@ public sealed class StatementFormatTests : IDisposable
     }
 
     [Fact]
-    public async Task A_further_sheet_with_lines_brings_a_warning()
+    public async Task A_further_sheet_with_lines_is_a_question()
     {
         static Dictionary<string, object?>[] Lines(object day) => [new() { ["Date"] = day, ["Amount"] = -31.4 }];
         using var content = new MemoryStream();
@@ -130,13 +130,12 @@ public sealed class StatementFormatTests : IDisposable
             ["May"] = Lines("3 May 2026"),
         });
 
-        var report = await ImportAsync("statement.xlsx", content.ToArray(), "--asset", "EUR");
+        var report = await ImportAsync("statement.xlsx", content.ToArray(), "--asset", "EUR", "--skip", "March", "--skip", "May");
+        var asked = await RunAsync("import", _directory["statement.xlsx"], "--suggest", _directory["map.json"], "--asset", "EUR");
 
-        Assert.Equal("bank -3140 EUR/2", BalancesOf(report));
-        Assert.Collection(
-            report.GetProperty("warning").GetString()!.Split('\n'),
-            warning => Assert.StartsWith("the sheet 'April' is left out", warning, StringComparison.Ordinal),
-            warning => Assert.StartsWith("the sheet 'May' is left out", warning, StringComparison.Ordinal));
+        Assert.StartsWith(
+            "2026-04-03", report.GetProperty("transactions")[0].GetProperty("effectiveAt").GetString(), StringComparison.Ordinal);
+        Assert.Matches("Say --skip April.\nopen: .* Say --skip May.", asked.Out);
     }
 
     [Theory]
