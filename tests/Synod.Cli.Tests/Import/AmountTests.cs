@@ -140,7 +140,7 @@ public class AmountTests
     [InlineData("Date,Gross,Fee,Net\n2026-03-02,80.00,2.00,78.00\n2026-03-03,-80.00,-2.00,-78.00\n", "", "bank 0, fees 0 in 2")]
     [InlineData("Datum;Brutto;Abzug;Netto\n2026-03-02;80,00;-2,00;78,00\n", "", "bank 7800, fees 200 in 1")]
     [InlineData("Date,Gross,Fee,Fee tax,Net\n2026-03-02,80.00,2.00,0.40,77.60\n", "", "bank 7760, fees 240 in 1")]
-    [InlineData("Datum;Netto;MwSt;Brutto\n2026-03-02;-100,00;-19,00;-119,00\n", "", "bank -11900 in 1")]
+    [InlineData("Datum;Netto;MwSt;Brutto\n2026-03-02;-100,00;-19,00;-119,00\n", "--unrelated MwSt", "bank -11900 in 1")]
     [InlineData("Date,Gross,Net\n2026-03-02,-80.00,-78.00\n", "", "? amount Gross | amount Net")]
     public async Task A_fee_is_proved_by_the_net_amount_or_the_balance_or_asked(string file, string answers, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Euro} {answers}"));

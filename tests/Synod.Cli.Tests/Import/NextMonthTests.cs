@@ -18,7 +18,7 @@ public sealed class NextMonthTests
 
     [Theory]
     [InlineData("Приход,Разход", "0.00,12.40", "250.00,0.00", "", "bank 25000 in 1")]
-    [InlineData("Mapato,Matumizi", "0.00,12.40", "250.00,0.00", "", " in 0, refused 2")]
+    [InlineData("Mapato,Matumizi", "0.00,12.40", "250.00,0.00", "", "stopped by Mapato")]
     [InlineData("Mapato,Matumizi", "0,1240", "25000,0", "", "stopped by Mapato")]
     [InlineData("Income,Matumizi", "0,12.40", "250,0", "", "stopped by Income")]
     [InlineData("Mapato,Matumizi", "0.00,12.40", "250.00,0.00", "--add Mapato", "bank 25000 in 1")]
@@ -30,7 +30,7 @@ public sealed class NextMonthTests
     [InlineData("Amount,Refund reason", "12.40,", "30.00,Late", "", "bank -3000 in 1")]
     [InlineData("Amount,VAT", "12.40,0.00", "30.00,5.00", "", "stopped by VAT")]
     [InlineData("Amount,Instalments", "12.40,0", "30.00,3", "", "bank -3000 in 1")]
-    public async Task Money_in_a_column_that_had_none_is_booked_or_refused(
+    public async Task Money_in_a_column_that_had_none_is_booked_or_stops_the_import(
         string header, string first, string next, string answers, string outcome)
     {
         var map = await Downloads.MapOfAsync($"Date,{header}\n2025-10-14,{first}\n", $"{Answers} {answers}");
