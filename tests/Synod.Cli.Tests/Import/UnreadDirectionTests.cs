@@ -44,7 +44,7 @@ public sealed class UnreadDirectionTests
     [InlineData("Grade", "D", "1000.00", false)]
     [InlineData("Type", "Refund", "1000.00", true)]
     [InlineData("Type", "Refund", "-1000.00", false)]
-    public async Task A_word_stops_a_mapping_without_kinds_only_if_it_contradicts_its_line(string column, string word, string amount, bool stops)
+    public async Task A_word_stops_an_import_only_if_it_contradicts_its_line(string column, string word, string amount, bool stops)
     {
         var file = $"Date,{column},Amount\n2026-10-01,,2000.00\n2026-10-02,{word},{amount}\n2026-10-05,,550.00\n2026-10-09,,-300.00\n";
 

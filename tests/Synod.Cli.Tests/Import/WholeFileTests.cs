@@ -14,7 +14,8 @@ public sealed class WholeFileTests
 
         """;
 
-    private const string Dashes = "Date,Text,Paid in,Paid out,Instalment type\n2026-04-13,Top-up,100.00,-,-\n2026-04-14,Diner,-,43.00,one\n";
+    private const string Dashes =
+        "Date,Text,Paid in,Paid out,Instalment type\n2026-04-13,Top-up,100.00,-,-\n2026-04-14,Diner,-,43.00,one\n";
 
     private const string Trades = """
         Date,Type,CCY,Gross Amount,Fee,Net Amt.
