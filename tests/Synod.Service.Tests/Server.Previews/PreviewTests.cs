@@ -35,7 +35,7 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("Date,Text,Amount (EUR),Status\n2026-03-02,Tea,-4.00,OK\n2026-03-03,Bus,x,OK\n2026-03-04,Shop,-1.00,Failed\n")]
     [InlineData("Date,Journal,Account,Debit (EUR),Credit (EUR)\n2026-03-02,1,Bank,9.00,\n2026-03-02,1,Sales,,9.00\n")]
-    [InlineData(":20:X\n:25:1\n:60F:C260202EUR1,00\n:61:2602030203CR9,90NTRFNONREF\n:86:Zinsen für März\n")]
+    [InlineData(":20:X\n:25:1\n:60F:C260202EUR1,00\n:61:2602030203CR9,90NTRFNONREF\n:86:Zinsen für März\n:62F:C260203EUR10,90\n")]
     public async Task It_says_what_a_dry_run_says_and_writes_nothing(string text)
     {
         var (file, map) = (_directory.Write("statement", text), _directory["map.json"]);
@@ -120,7 +120,7 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
         foreach (var way in ways)
         {
             var error = (await SendAsync(HttpStatusCode.BadRequest, Route, Form(file, way)))["errors"]![0]!;
-            var preview = await SendAsync(HttpStatusCode.OK, Route, Form(file, way, ("encoding", "windows-1252")));
+            var preview = await SendAsync(HttpStatusCode.OK, Route, Form(file, way, ("encoding", "windows-1252"), ("yes", "true")));
 
             Assert.Equal("encoding", (string?)error["path"]);
             Assert.Equal("Line 3 is not valid utf-8. Name the file's encoding, such as windows-1252.", (string?)error["message"]);
