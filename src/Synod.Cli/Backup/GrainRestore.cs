@@ -2,13 +2,14 @@ using Synod.Silo;
 
 namespace Synod.Cli;
 
-/// <summary>A downloaded copy of a grain storage, and the empty place that it is about to be written to.</summary>
+/// <summary>A downloaded copy of a grain storage, and the place that it is about to be written to.</summary>
 internal sealed class GrainRestore : IAsyncDisposable
 {
     private readonly IGrainStateStore _target;
     private readonly GrainSpool _spool = new();
     private GrainCopy _copy = null!;
     private string _serviceId = null!;
+    private IReadOnlyList<GrainTable> _tables = GrainTables.Both;
 
     private GrainRestore(IGrainStateStore target) => _target = target;
 
@@ -18,15 +19,17 @@ internal sealed class GrainRestore : IAsyncDisposable
     /// <param name="commit">The manifest whose ledgers are restored; null for a backup without segments.</param>
     /// <param name="serviceId">The service id that the rows get; null to keep theirs.</param>
     /// <param name="until">The time that no state may be newer than; null for the newest copy.</param>
+    /// <param name="keepsSurvivor">True to restore only one table, if the other one has survived.</param>
     public static async Task<GrainRestore> PrepareAsync(
-        CommandSession session, IObjectStore place, Manifest? commit, string connection, string? serviceId, Timestamp? until)
+        CommandSession session, IObjectStore place, Manifest? commit, string connection, string? serviceId, Timestamp? until,
+        bool keepsSurvivor)
     {
         var restore = new GrainRestore(IGrainStateStore.Of(connection));
         try
         {
             restore._copy = Choose(commit?.Grains ?? [], until);
             restore._serviceId = serviceId ?? restore._copy.ServiceId;
-            await restore.RequireFittingTargetAsync(session.Cancel);
+            restore._tables = await restore.ChooseTablesAsync(keepsSurvivor, session.Cancel);
             foreach (var part in restore._copy.Parts)
             {
                 restore._spool.AddPart(Download(place, part));
@@ -79,8 +82,14 @@ internal sealed class GrainRestore : IAsyncDisposable
 
     public async Task WriteAsync(CommandSession session)
     {
-        await _target.RestoreAsync(_serviceId, _spool.Rows, session.Cancel);
-        session.Output.Note($"Restored the {_copy} to the grain storage '{Address}'.");
+        await _target.RestoreAsync(_serviceId, _tables, _spool.Rows, session.Cancel);
+        var part = _tables switch
+        {
+            [GrainTable.States] => "only the states of ",
+            [GrainTable.Reminders] => "only the reminders of ",
+            _ => "",
+        };
+        session.Output.Note($"Restored {part}the {_copy} to the grain storage '{Address}'.");
     }
 
     public ValueTask DisposeAsync()
@@ -108,7 +117,7 @@ internal sealed class GrainRestore : IAsyncDisposable
         $"The grain state '{part.Name}' in '{place.Location}' is missing or damaged. Run 'synod backup' again. If the original is lost, "
         + "restore with --without-grain-storage, and take an earlier copy with 'synod grain-storage restore --until TIME'.");
 
-    private async Task RequireFittingTargetAsync(CancellationToken cancel)
+    private async Task<IReadOnlyList<GrainTable>> ChooseTablesAsync(bool keepsSurvivor, CancellationToken cancel)
     {
         if (_copy.Kind != _target.Kind)
         {
@@ -116,17 +125,20 @@ internal sealed class GrainRestore : IAsyncDisposable
             throw CliException.Usage($"The backup's grain state is from {kind}, so --grain-storage must name {kind} too.");
         }
 
-        if (_target.FindLoss(await _target.InspectAsync(_serviceId, cancel), noted: null) is { } unfinished)
+        var tables = await GrainTables.OfAsync(_target, _serviceId, cancel);
+        if (keepsSurvivor && tables.Lost is [_, ..] lost)
         {
-            throw new CliException(ExitCode.Refused, unfinished);
+            return lost;
         }
 
-        if (await _target.HasRowsAsync(_serviceId, cancel))
+        if (!tables.Any(TableContent.Filled))
         {
-            throw new CliException(
-                ExitCode.Refused,
-                $"The grain storage '{Address}' already has states or reminders of the service '{_serviceId}'. Name an empty one, or "
-                + "delete its two tables. To keep them, restore only the ledgers with --without-grain-storage.");
+            return GrainTables.Both;
         }
+
+        var otherWay = keepsSurvivor ? "" : " To keep them, restore only the ledgers with --without-grain-storage.";
+        throw new CliException(
+            ExitCode.Refused,
+            $"The grain storage '{Address}' already has states or reminders of the service '{_serviceId}'. Name an empty place.{otherWay}");
     }
 }

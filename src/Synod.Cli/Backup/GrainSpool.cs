@@ -15,9 +15,22 @@ internal sealed class GrainSpool : IDisposable
     private const string Reminder = "reminder ";
     private const int PartCharacters = 16 << 20;
 
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("synod-grains-");
+    private readonly DirectoryInfo _folder;
     private readonly StringBuilder _lines = new();
     private int _parts;
+
+    /// <exception cref="GrainStateException">The temporary folder cannot be used.</exception>
+    public GrainSpool()
+    {
+        try
+        {
+            _folder = Directory.CreateTempSubdirectory("synod-grains-");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw NoRoom(e);
+        }
+    }
 
     public long States { get; private set; }
 
@@ -66,12 +79,14 @@ internal sealed class GrainSpool : IDisposable
         }
         catch (IOException e)
         {
-            throw new GrainStateException(
-                $"The grain state needs room in '{Path.GetTempPath()}'. Set TMPDIR to another place. {e.Message}", e);
+            throw NoRoom(e);
         }
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private static GrainStateException NoRoom(Exception cause) =>
+        new($"The grain state needs room in '{Path.GetTempPath()}'. Set TMPDIR to another place. {cause.Message}", cause);
 
     private static IEnumerable<GrainRow> Decode(byte[] part)
     {

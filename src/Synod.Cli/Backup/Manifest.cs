@@ -55,6 +55,9 @@ internal sealed record Manifest(
     /// <summary>The copies of the application's grain storage, oldest first; null for none.</summary>
     public IReadOnlyList<GrainCopy>? Grains { get; init; }
 
+    /// <summary>The address of the application's grain storage, also if it is not saved; null if the service has none.</summary>
+    public string? GrainStorage { get; init; }
+
     /// <inheritdoc cref="Cli.GrainOutcome"/>
     public GrainOutcome? GrainOutcome { get; init; }
 

@@ -46,10 +46,18 @@ internal sealed class RestoreSource : IDisposable
     public IReadOnlyList<string> MemberKeys { get; private set; } = [];
 
     /// <summary>True if the chains are not those of one complete run.</summary>
-    public bool IsPartial => Segments is { Commit.Partial: true } or { HasLoss: true };
+    public bool IsPartial => Segments is { Commit.Partial: true } or { Shortened.Count: > 0 };
 
     /// <summary>When the last complete run began, if that is known.</summary>
     public Timestamp? Completed => Segments?.Commit.Completed is { } time ? Timestamp.From(time) : null;
+
+    /// <summary>The time up to which damage has left all shards whole; null without damage, or if it has left a shard no block.</summary>
+    public Timestamp? FindDamageTime()
+    {
+        var ends = (Segments?.Shortened ?? []).Select(shard => Folder.Read(shard).TakeLast(1)
+            .Select(last => BlockCodec.FindHeader(last.Bytes.Span)?.Timestamp).FirstOrDefault()).ToList();
+        return ends.Contains(null) ? null : ends.Min();
+    }
 
     public void Dispose()
     {

@@ -9,6 +9,7 @@ internal sealed class SavedGrains : IDisposable
     private readonly TimeProvider _clock;
     private GrainSpool? _spool;
     private GrainOutcome? _outcome;
+    private string? _address;
 
     private SavedGrains(TimeProvider clock) => _clock = clock;
 
@@ -18,8 +19,21 @@ internal sealed class SavedGrains : IDisposable
     /// <summary>The copy that was read, without its parts; null if there is none.</summary>
     public GrainCopy? Copy { get; private set; }
 
+    /// <summary>A doubt that the copy is from the right place; null for none.</summary>
+    public string? Warning { get; private set; }
+
     /// <summary>For a run that the operator has told to leave the grain storage out.</summary>
-    public static SavedGrains LeftOut(TimeProvider clock) => new(clock) { _outcome = GrainOutcome.LeftOut };
+    public static async Task<SavedGrains> LeaveOutAsync(StoreReader reader, TimeProvider clock, CancellationToken cancel)
+    {
+        try
+        {
+            return new(clock) { _outcome = GrainOutcome.LeftOut, _address = await reader.BackupNote.ReadGrainStorageAsync(cancel) };
+        }
+        catch (StoreException e)
+        {
+            return new(clock) { _outcome = GrainOutcome.Failed, Failure = e.Message };
+        }
+    }
 
     /// <summary>Reads the service's grain storage, if it has one. A failure does not keep the ledgers from their backup.</summary>
     /// <param name="given">The value of <c>--grain-storage</c>; null to look for the noted address among <paramref name="stores"/>.</param>
@@ -30,11 +44,11 @@ internal sealed class SavedGrains : IDisposable
         var grains = new SavedGrains(clock);
         try
         {
-            var noted = await reader.BackupNote.ReadGrainStorageAsync(cancel);
-            if ((given ?? await FindAmongAsync(stores, noted)) is { } connection)
+            grains._address = await reader.BackupNote.ReadGrainStorageAsync(cancel);
+            if ((given ?? await FindAmongAsync(stores, grains._address)) is { } connection)
             {
                 await using var place = IGrainStateStore.Of(connection);
-                await grains.ReadAsync(place, reader.ServiceId!, noted, cancel);
+                await grains.ReadAsync(place, reader.ServiceId!, cancel);
             }
 
             return grains;
@@ -57,14 +71,14 @@ internal sealed class SavedGrains : IDisposable
     {
         if (_outcome == GrainOutcome.Failed)
         {
-            return manifest with { GrainOutcome = _outcome };
+            return manifest with { GrainOutcome = _outcome, GrainStorage = _address ?? manifest.GrainStorage };
         }
 
         var newest = Copy is null
             ? null
             : Copy with { Parts = [.. _spool!.Parts.Select(part => writer.Upload(ObjectName.Grains, ShardKey.Directory, part))] };
         var copies = GrainCopy.Retain(manifest.Grains ?? [], newest, _clock.GetUtcNow());
-        return manifest with { GrainOutcome = _outcome, Grains = copies.Length > 0 ? copies : null };
+        return manifest with { GrainOutcome = _outcome, GrainStorage = _address, Grains = copies.Length > 0 ? copies : null };
     }
 
     public void Dispose() => _spool?.Dispose();
@@ -90,20 +104,22 @@ internal sealed class SavedGrains : IDisposable
             $"The silos keep it in '{noted}'. Pass their --grain-storage, or --without-grain-storage if you back it up in another way.");
     }
 
-    private async Task ReadAsync(IGrainStateStore place, string serviceId, string? noted, CancellationToken cancel)
+    private async Task ReadAsync(IGrainStateStore place, string serviceId, CancellationToken cancel)
     {
-        var tables = await place.InspectAsync(serviceId, cancel);
-        if (place.FindLoss(tables, noted) is { } loss)
+        var tables = await GrainTables.OfAsync(place, serviceId, cancel);
+        if (place.FindLoss(tables, _address) is { } loss)
         {
             throw new GrainStateException(loss);
         }
 
-        // A deployment also names the place for an application that has a storage of its own, and never creates these tables.
-        if (tables == GrainTables.None)
+        // A deployment also names the place for an application that has a storage of its own, and never uses these tables.
+        if (tables.States == TableContent.Absent)
         {
             return;
         }
 
+        Warning = place.FindMove(_address);
+        _address ??= place.Address;
         _spool = new GrainSpool();
         await place.ReadAsync(serviceId, _spool.Add, cancel);
         _spool.EndPart();

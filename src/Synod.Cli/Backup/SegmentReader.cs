@@ -9,6 +9,7 @@ internal sealed class SegmentReader
     private readonly Action<string>? _salvage;
     private readonly Dictionary<ShardKey, ListedChain> _chains;
     private readonly Dictionary<ShardKey, byte[]?> _inDoubt;
+    private readonly HashSet<ShardKey> _shortened = [];
     private readonly bool _isRebuilt;
     private Manifest _newest;
 
@@ -44,8 +45,8 @@ internal sealed class SegmentReader
     /// <summary>The manifest at whose ends the chains end.</summary>
     public Manifest Commit { get; }
 
-    /// <summary>True if damage has cut a chain short.</summary>
-    public bool HasLoss { get; private set; }
+    /// <summary>The shards whose chains damage has cut short.</summary>
+    public IReadOnlyCollection<ShardKey> Shortened => _shortened;
 
     /// <summary>The blocks of a shard, including a last one that is in doubt.</summary>
     public IEnumerable<FoundBlock> Read(ShardKey shard)
@@ -71,7 +72,7 @@ internal sealed class SegmentReader
             }
             else
             {
-                Lose(segment);
+                Lose(shard, segment);
                 yield break;
             }
         }
@@ -82,7 +83,7 @@ internal sealed class SegmentReader
         }
         else if (chain?.InDoubt is { } lost)
         {
-            Lose(lost);
+            Lose(shard, lost);
         }
     }
 
@@ -93,8 +94,9 @@ internal sealed class SegmentReader
     // Segments may overlap. Higher generations come first, since they have more erasures applied.
     private static Manifest Rebuild(IObjectStore place)
     {
-        var found = place.List(ObjectName.Prefix).Where(one => one.IsCurrent).Select(one => (one.Name, Parts: ObjectName.Parse(one.Name)!))
-            .Where(one => one.Parts is { Kind: ObjectName.Blocks }).OrderByDescending(one => one.Parts.Generation);
+        var all = place.List(ObjectName.Prefix).Where(one => one.IsCurrent).Select(one => (one.Name, Parts: ObjectName.Parse(one.Name)!))
+            .ToList();
+        var found = all.Where(one => one.Parts is { Kind: ObjectName.Blocks }).OrderByDescending(one => one.Parts.Generation);
         var chains = new List<ListedChain>();
         foreach (var shard in found.GroupBy(one => one.Parts.Shard))
         {
@@ -109,7 +111,9 @@ internal sealed class SegmentReader
             chains.Add(new ListedChain(shard.Key.Ledger.Value, shard.Key.Number, segments));
         }
 
-        return Manifest.Empty with { Chains = chains, Partial = true };
+        // The names do not tell which parts make a whole copy of the grain storage, but only that there was one.
+        var hadGrains = all.Exists(one => one.Parts is { Kind: ObjectName.Grains });
+        return Manifest.Empty with { Chains = chains, Partial = true, GrainStorage = hadGrains ? "(unknown address)" : null };
     }
 
     // Without a manifest there are no hashes, and only the audit checks the blocks.
@@ -133,9 +137,9 @@ internal sealed class SegmentReader
         return _newest.Generation != before;
     }
 
-    private void Lose(ListedObject listed)
+    private void Lose(ShardKey shard, ListedObject listed)
     {
         (_salvage ?? throw listed.DamageIn(_place))($"'{listed.Name}' is missing or damaged, so its shard ends before it.");
-        HasLoss = true;
+        _shortened.Add(shard);
     }
 }

@@ -187,7 +187,7 @@ internal sealed class BackupCommand
             throw new CliException(mayPass ? ExitCode.Unavailable : ExitCode.VerificationFailed, string.Join('\n', run.Faults));
         }
 
-        if (key.Warning is { } warning)
+        foreach (var warning in new[] { key.Warning, grains.Warning }.OfType<string>())
         {
             session.Output.Note("Warning: " + warning);
         }

@@ -28,7 +28,8 @@ internal static class GrainStorageCommands
                 ?? throw CliException.Usage("Missing --grain-storage CONNECTION: the place to restore to.");
             using var place = places.Open(session, session.Get(from));
             await using var grains = await GrainRestore.PrepareAsync(
-                session, place, Manifest.Read(place)?.Manifest, connection, session.Get(serviceId), session.Get(until));
+                session, place, Manifest.Read(place)?.Manifest, connection, session.Get(serviceId), session.Get(until),
+                keepsSurvivor: true);
             await grains.WriteAsync(session);
         });
     }

@@ -26,7 +26,7 @@ internal sealed class GrainStorageOptions(string place, string without)
         var given = Read(session, hasStore: stores.Count > 0);
         if (session.Get(Without))
         {
-            return SavedGrains.LeftOut(session.Host.Clock);
+            return await SavedGrains.LeaveOutAsync(reader, session.Host.Clock, session.Cancel);
         }
 
         if (given is null && stores.Count > 0 && session.Host.Environment("SYNOD_GRAIN_STORAGE") is { Length: > 0 } variable)
@@ -39,14 +39,15 @@ internal sealed class GrainStorageOptions(string place, string without)
 
     /// <summary>Checks and downloads the grain state for a restore; null if it restores none.</summary>
     public async Task<GrainRestore?> PrepareAsync(
-        CommandSession session, RestoreScope scope, Manifest? commit, TablesOption tables, bool isReplacement)
+        CommandSession session, RestoreScope scope, RestoreSource source, TablesOption tables, bool isReplacement)
     {
         if (Read(session, hasStore: session.Has(tables.Stores)) is { } connection)
         {
-            return await scope.PrepareGrainsAsync(session, commit, connection, session.Get(tables.ServiceId) ?? ServiceIds.Default);
+            return await scope.PrepareGrainsAsync(session, source, connection, session.Get(tables.ServiceId) ?? ServiceIds.Default);
         }
 
-        if (session.Get(Without) || commit is null or { Grains: null, GrainOutcome: null })
+        var commit = source.Segments?.Commit;
+        if (session.Get(Without) || commit is null or { Grains: null, GrainOutcome: null, GrainStorage: null })
         {
             return null;
         }

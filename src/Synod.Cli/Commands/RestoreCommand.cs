@@ -61,7 +61,7 @@ internal static class RestoreCommand
             var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
             keys.Check(session, session.Get(replace), isDirectory: path is not null, isOnNodes: machine is not null);
             using var source = scope.Open(session, session.Get(replace), setback);
-            await using var grains = await grainStorage.PrepareAsync(session, scope, source.Segments?.Commit, tables, session.Get(replace));
+            await using var grains = await grainStorage.PrepareAsync(session, scope, source, tables, session.Get(replace));
             using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
@@ -72,7 +72,7 @@ internal static class RestoreCommand
             var written = machine is not null ? await ToMachineAsync(run, source.Lock, machine with { MaxFormat = max }, begun, session)
                 : path is not null
                     ? await ToDirectoryAsync(run, source.Lock, StoreFormats.OfNewStore(max), path, count, original, begun, session)
-                : await ToTablesAsync(run, source.Lock, max, tables.Require(session), count, keyFile!, original, begun, grains, session);
+                : await ToTablesAsync(run, source, max, tables.Require(session), count, keyFile!, original, begun, grains, session);
             keys.Finish(session, source, session.Get(replace), machine is null ? path : null);
             var store = session.Has(data) ? "--data DIR" : "--store CONNECTION";
             WriteNotes(session, begun, source.Lock.Describe(store, isOnNodes: machine is not null), audit.Session.Damage);
@@ -211,7 +211,7 @@ internal static class RestoreCommand
     }
 
     private static async Task<long> ToTablesAsync(
-        RestoreRun run, RestoredLock access, int? maxFormat, StoreOnTables tables, int acceptors, string key, OriginalKey? original,
+        RestoreRun run, RestoreSource source, int? maxFormat, StoreOnTables tables, int acceptors, string key, OriginalKey? original,
         Timeline? begun, GrainRestore? grains, CommandSession session)
     {
         if (original is null && File.Exists(key))
@@ -239,11 +239,18 @@ internal static class RestoreCommand
             var requests = tables.Backend is PostgresBackend ? 1 : 32;
             var written = await WriteAsync(session, run, [.. store.Acceptors.Select(one => one.Store!)], requests, session.Cancel);
             await RestoredHeads.WriteAsync(session, store.Sets, run.Heads);
-            await access.WriteAsync(store.Access, session.Cancel);
+            await source.Lock.WriteAsync(store.Access, session.Cancel);
             if (grains is not null)
             {
                 await grains.WriteAsync(session);
                 await store.BackupNote.WriteGrainStorageAsync(grains.Address, session.Cancel);
+            }
+            else if (original is not null && source.Segments?.Commit.GrainStorage is { } address)
+            {
+                await store.BackupNote.WriteGrainStorageAsync(address, session.Cancel);
+                session.Output.Note(
+                    "Silos start only on a grain storage with this service's state. If that is lost, run 'synod grain-storage restore'. "
+                    + "To go on without it, run 'synod grain-storage forget'.");
             }
 
             await store.EndRestoreAsync(session.Cancel);

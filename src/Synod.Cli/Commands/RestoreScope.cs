@@ -50,15 +50,24 @@ internal sealed class RestoreScope
     }
 
     /// <summary>Downloads the copy of the grain storage that fits the restored ledgers.</summary>
-    public async Task<GrainRestore> PrepareGrainsAsync(CommandSession session, Manifest? commit, string connection, string serviceId)
+    public async Task<GrainRestore> PrepareGrainsAsync(CommandSession session, RestoreSource source, string connection, string serviceId)
     {
         if (session.Has(_ledgers))
         {
             throw CliException.Usage("--ledger cannot be combined with --grain-storage: the grain state is that of all ledgers.");
         }
 
+        var until = session.Get(_until);
+        var damage = source.FindDamageTime();
+        if (source.Segments is { Shortened.Count: > 0 } && !(until <= damage))
+        {
+            session.Output.Note(
+                "Warning: the cut drops blocks, so the grain state may mention entries that the ledgers lack. "
+                + $"To take an earlier copy, restore to empty places with --until {damage?.ToString() ?? "TIME"}.");
+        }
+
         using var place = _places.Open(session, session.Get(_place));
-        return await GrainRestore.PrepareAsync(session, place, commit, connection, serviceId, session.Get(_until));
+        return await GrainRestore.PrepareAsync(session, place, source.Segments?.Commit, connection, serviceId, until, keepsSurvivor: false);
     }
 
     /// <summary>Audits and cuts the backup. The ends are null without <c>--until</c>.</summary>

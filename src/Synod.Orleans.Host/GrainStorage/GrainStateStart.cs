@@ -9,7 +9,7 @@ using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 
-/// <summary>Gives a silo its grain storage, and keeps it from starting on one that has lost its tables.</summary>
+/// <summary>Gives a silo its grain storage, and keeps it from starting on one that lacks the service's state.</summary>
 internal static class GrainStateStart
 {
     private const string Default = ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME;
@@ -27,27 +27,33 @@ internal static class GrainStateStart
     }
 
     /// <summary>
-    /// Creates the tables at the service's first start, and notes their address in the store. It waits through an outage as long as a start
-    /// waits for its store.
+    /// Creates and marks the tables at the service's first start, and notes their address in the store. It waits through an outage as long
+    /// as a start waits for its store.
     /// </summary>
-    /// <param name="onWait">Is told each new cause of a wait.</param>
-    /// <exception cref="GrainStateException">The place cannot be used, or lacks tables that the store has noted.</exception>
+    /// <param name="report">Is told each new cause of a wait, and a change of the address.</param>
+    /// <exception cref="GrainStateException">The place cannot be used, or is not the one that the store has noted.</exception>
     public static Task PrepareAsync(
-        this IGrainStateStore place, string serviceId, IBackupNote note, Action<string> onWait, CancellationToken cancellationToken) =>
-        new StartRetries(onWait) { AssumesOutage = true }.RunAsync(
+        this IGrainStateStore place, string serviceId, IBackupNote note, Action<string> report, CancellationToken cancellationToken) =>
+        new StartRetries(report) { AssumesOutage = true }.RunAsync(
             async () =>
             {
-                // A silo writes the note after it has created the tables, so another silo's first start never looks like a loss.
+                // A silo writes the note after it has marked the tables, so another silo's first start never looks like a loss.
                 var noted = await note.ReadGrainStorageAsync(cancellationToken);
-                var tables = await place.InspectAsync(serviceId, cancellationToken);
+                var tables = await GrainTables.OfAsync(place, serviceId, cancellationToken);
                 if (place.FindLoss(tables, noted) is { } loss)
                 {
                     throw new GrainStateException(loss);
                 }
 
-                if (tables != GrainTables.Both)
+                if (tables.Any(TableContent.Absent))
                 {
                     await place.CreateTablesAsync(cancellationToken);
+                }
+
+                await place.MarkAsync(serviceId, cancellationToken);
+                if (place.FindMove(noted) is { } move)
+                {
+                    report("Warning: " + move);
                 }
 
                 if (noted != place.Address)
@@ -61,23 +67,29 @@ internal static class GrainStateStart
     /// <param name="noted">The address in the store's note; null if it has none.</param>
     public static string? FindLoss(this IGrainStateStore place, GrainTables tables, string? noted)
     {
-        if (tables == GrainTables.Restoring)
+        if (tables.Any(TableContent.Restoring))
         {
-            return $"A restore into the grain storage '{place.Address}' has not finished. "
-                + "If it was interrupted, delete the tables OrleansGrainState and OrleansReminders, and run it again.";
+            return $"A restore into the grain storage '{place.Address}' has not finished. If it was interrupted, run it again.";
         }
 
-        if (tables == GrainTables.Both || noted is null)
+        if (!tables.Any(TableContent.Absent) || noted is null)
         {
             return null;
         }
 
-        var table = tables == GrainTables.None ? "grain state" : "reminders";
+        var table = tables.States == TableContent.Absent ? "grain state" : "reminders";
         var before = noted == place.Address ? "had one there" : $"had one in '{noted}'";
-        return $"The grain storage '{place.Address}' has no table of {table}, but this service {before}. Correct --grain-storage, "
+        return $"The grain storage '{place.Address}' has no table of {table} for this service, which {before}. Correct --grain-storage, "
             + "or bring the rows back with 'synod grain-storage restore BACKUP --grain-storage CONNECTION'. "
             + "To go on without them, run 'synod grain-storage forget --store CONNECTION'.";
     }
+
+    /// <summary>A warning if a place that knows the service has another address than the noted one; otherwise null.</summary>
+    /// <remarks>That is no refusal: it may be another name of the same server, or the rows may have been moved.</remarks>
+    public static string? FindMove(this IGrainStateStore place, string? noted) => noted is null || noted == place.Address
+        ? null
+        : $"the grain storage is '{place.Address}', but the store has recorded '{noted}'. "
+            + "Unless it has the service's current state, correct --grain-storage.";
 
     private static Task AllowHashedRowAsync(IServiceProvider services) =>
         services.GetRequiredService<ILedgerService>().UseFeatureAsync(StoreFeature.HashedGrainRow, CancellationToken.None).AsTask();

@@ -38,14 +38,14 @@ internal interface IGrainStateStore : IAsyncDisposable
     /// <summary>Makes it the silo's reminder table.</summary>
     void AddReminders(ISiloBuilder silo);
 
-    /// <summary>Finds out which tables exist. It needs only the right to read.</summary>
-    Task<GrainTables> InspectAsync(string serviceId, CancellationToken cancellationToken);
+    /// <summary>Finds out what a table has of a service. It needs only the right to read.</summary>
+    Task<TableContent> InspectAsync(string serviceId, GrainTable table, CancellationToken cancellationToken);
 
     /// <summary>Creates the tables that are missing.</summary>
     Task CreateTablesAsync(CancellationToken cancellationToken);
 
-    /// <summary>True if the service has a state or a reminder here.</summary>
-    Task<bool> HasRowsAsync(string serviceId, CancellationToken cancellationToken);
+    /// <summary>Gives both tables the service's mark. It tells a table without the service's rows from a foreign or a new one.</summary>
+    Task MarkAsync(string serviceId, CancellationToken cancellationToken);
 
     /// <summary>
     /// Reads all rows of a service while its silos run. No position of a subscription is newer than the state of its grains, so a restore
@@ -53,28 +53,56 @@ internal interface IGrainStateStore : IAsyncDisposable
     /// </summary>
     Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken);
 
-    /// <summary>Creates the tables, and inserts rows that <see cref="ReadAsync"/> has read. No silo starts on a part of them.</summary>
-    Task RestoreAsync(string serviceId, IEnumerable<GrainRow> rows, CancellationToken cancellationToken);
+    /// <summary>
+    /// Creates and marks some tables, and inserts their part of the rows that <see cref="ReadAsync"/> has read. It replaces the rows of an
+    /// interrupted restore. No silo starts on a part of the rows.
+    /// </summary>
+    Task RestoreAsync(string serviceId, IReadOnlyList<GrainTable> tables, IEnumerable<GrainRow> rows, CancellationToken cancellationToken);
 }
 
-/// <summary>The tables that a grain storage has.</summary>
-internal enum GrainTables
+internal enum GrainTable
 {
-    /// <summary>The table of states is missing.</summary>
-    None,
+    States,
+    Reminders,
+}
 
-    /// <summary>Only the table of reminders is missing.</summary>
-    WithoutReminders,
+/// <summary>What a table of a grain storage has of one service.</summary>
+internal enum TableContent
+{
+    /// <summary>The table is missing, or has neither the service's mark nor its rows.</summary>
+    Absent,
 
-    /// <summary>A restore has begun to fill them, and has not finished.</summary>
+    /// <summary>A restore has begun to fill it, and has not finished.</summary>
     Restoring,
 
-    Both,
+    /// <summary>It has the service's mark, and no rows of it.</summary>
+    Empty,
+
+    Filled,
+}
+
+/// <summary>What the two tables of a grain storage have of one service.</summary>
+internal sealed record GrainTables(TableContent States, TableContent Reminders)
+{
+    public static IReadOnlyList<GrainTable> Both { get; } = [GrainTable.States, GrainTable.Reminders];
+
+    /// <summary>The tables that only a restore can bring back.</summary>
+    public IReadOnlyList<GrainTable> Lost =>
+        [.. Both.Where(table => (table == GrainTable.States ? States : Reminders) is TableContent.Absent or TableContent.Restoring)];
+
+    public static async Task<GrainTables> OfAsync(IGrainStateStore place, string serviceId, CancellationToken cancellationToken) => new(
+        await place.InspectAsync(serviceId, GrainTable.States, cancellationToken),
+        await place.InspectAsync(serviceId, GrainTable.Reminders, cancellationToken));
+
+    public bool Any(TableContent content) => States == content || Reminders == content;
 }
 
 /// <summary>A state or a reminder in a backup (docs/reference/formats.md, "Grain state in a backup").</summary>
 /// <param name="Json">The row's columns without the service id, as a JSON object on one line.</param>
-internal readonly record struct GrainRow(bool IsReminder, string Json);
+internal readonly record struct GrainRow(bool IsReminder, string Json)
+{
+    public GrainTable Table => IsReminder ? GrainTable.Reminders : GrainTable.States;
+}
 
 /// <summary>The place for grain state cannot be used, and waiting does not help. The message is for an operator.</summary>
 internal sealed class GrainStateException(string message, Exception? inner = null) : Exception(message, inner);

@@ -14,6 +14,9 @@ internal sealed class PostgresGrainState : IGrainStateStore
     private const string StateTable = "grain_state";
     private const string ReminderTable = "grain_reminders";
 
+    // A service's mark is a row under an id that no service can have.
+    private const string MarkSuffix = "~mark";
+
     // The votes may be on the same server. With Npgsql's default of 100, one silo's grains could take all its connections.
     private const int MaxConnections = 10;
 
@@ -52,34 +55,28 @@ internal sealed class PostgresGrainState : IGrainStateStore
             _database, Quote(ReminderTable), services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId));
 
     // A restore is one transaction, so it is never seen unfinished.
-    public Task<GrainTables> InspectAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+    public Task<TableContent> InspectAsync(string serviceId, GrainTable table, CancellationToken cancellationToken) => UseAsync(
         async connection =>
         {
-            var tables = await ListTablesAsync(connection, cancellationToken);
-            return !tables.Contains(StateTable) ? GrainTables.None
-                : tables.Contains(ReminderTable) ? GrainTables.Both
-                : GrainTables.WithoutReminders;
+            var name = NameOf(table);
+            return !(await ListTablesAsync(connection, cancellationToken)).Contains(name) ? TableContent.Absent
+                : await HasRowAsync(serviceId) ? TableContent.Filled
+                : await HasRowAsync(serviceId + MarkSuffix) ? TableContent.Empty
+                : TableContent.Absent;
+
+            async Task<bool> HasRowAsync(string id)
+            {
+                await using var any = Command(connection, $"select 1 from {Quote(name)} where service_id = $1 limit 1", id);
+                return await any.ExecuteScalarAsync(cancellationToken) is not null;
+            }
         },
         cancellationToken);
 
     public Task CreateTablesAsync(CancellationToken cancellationToken) =>
         UseAsync(connection => CreateTablesAsync(connection, cancellationToken), cancellationToken);
 
-    public Task<bool> HasRowsAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
-        async connection =>
-        {
-            foreach (var table in await ListTablesAsync(connection, cancellationToken))
-            {
-                await using var any = Command(connection, $"select 1 from {Quote(table)} where service_id = $1 limit 1", serviceId);
-                if (await any.ExecuteScalarAsync(cancellationToken) is not null)
-                {
-                    return true;
-                }
-            }
-
-            return false;
-        },
-        cancellationToken);
+    public Task MarkAsync(string serviceId, CancellationToken cancellationToken) =>
+        UseAsync(connection => MarkAsync(connection, serviceId, GrainTables.Both, cancellationToken), cancellationToken);
 
     // All rows are from one snapshot.
     public Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken) => UseAsync(
@@ -101,12 +98,14 @@ internal sealed class PostgresGrainState : IGrainStateStore
         },
         cancellationToken);
 
-    public Task RestoreAsync(string serviceId, IEnumerable<GrainRow> rows, CancellationToken cancellationToken) => UseAsync(
+    public Task RestoreAsync(
+        string serviceId, IReadOnlyList<GrainTable> tables, IEnumerable<GrainRow> rows, CancellationToken cancellationToken) => UseAsync(
         async connection =>
         {
             await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
             await CreateTablesAsync(connection, cancellationToken);
-            foreach (var some in rows.Chunk(RowsInBatch))
+            await MarkAsync(connection, serviceId, tables, cancellationToken);
+            foreach (var some in rows.Where(row => tables.Contains(row.Table)).Chunk(RowsInBatch))
             {
                 await using var batch = new NpgsqlBatch(connection);
                 foreach (var row in some)
@@ -127,11 +126,13 @@ internal sealed class PostgresGrainState : IGrainStateStore
     private static NpgsqlCommand Command(NpgsqlConnection connection, string sql, string value) =>
         new(sql, connection) { Parameters = { new() { Value = value } } };
 
+    private static string NameOf(GrainTable table) => table == GrainTable.States ? StateTable : ReminderTable;
+
     private string Quote(string table) => $"\"{_schema}\".{table}";
 
     private NpgsqlBatchCommand InsertOf(GrainRow row, string serviceId)
     {
-        var table = Quote(row.IsReminder ? ReminderTable : StateTable);
+        var table = Quote(NameOf(row.Table));
         return new(
             $"insert into {table} select * from jsonb_populate_record(null::{table}, $1::jsonb || jsonb_build_object('service_id', $2))")
         {
@@ -168,6 +169,20 @@ internal sealed class PostgresGrainState : IGrainStateStore
             end $$
             """;
         return await create.ExecuteNonQueryAsync(cancellationToken);
+    }
+
+    private async Task<bool> MarkAsync(
+        NpgsqlConnection connection, string serviceId, IReadOnlyList<GrainTable> tables, CancellationToken cancellationToken)
+    {
+        foreach (var table in tables)
+        {
+            var blanks = table == GrainTable.States ? "'', '', '', '', ''" : "0, '', '', '', '', 'epoch', '0', ''";
+            await using var mark = Command(
+                connection, $"insert into {Quote(NameOf(table))} values ($1, {blanks}) on conflict do nothing", serviceId + MarkSuffix);
+            await mark.ExecuteNonQueryAsync(cancellationToken);
+        }
+
+        return true;
     }
 
     private async Task<T> UseAsync<T>(Func<NpgsqlConnection, Task<T>> use, CancellationToken cancellationToken)

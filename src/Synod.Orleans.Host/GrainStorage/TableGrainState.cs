@@ -12,6 +12,7 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
     private const string StateTable = "OrleansGrainState";
     private const string ReminderTable = "OrleansReminders";
     private const string ServiceIdColumn = "ServiceId";
+    private const string RestoringColumn = "Restoring";
     private const string Bytes = "bytes";
     private const int RequestsAtOnce = 32;
 
@@ -37,19 +38,16 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
         reminders.TableName = ReminderTable;
     });
 
-    public Task<GrainTables> InspectAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+    public Task<TableContent> InspectAsync(string serviceId, GrainTable table, CancellationToken cancellationToken) => UseAsync(
         async () =>
         {
-            // A restore writes its mark before it creates the table of states, so these requests have the opposite order.
-            var mark = $"PartitionKey eq '{RestoreMarkOf(serviceId).PartitionKey}'";
-            var hasStates = await HasAnyAsync(States, mark, cancellationToken) is not null;
-            return await HasAnyAsync(Reminders, mark, cancellationToken) switch
-            {
-                true => GrainTables.Restoring,
-                _ when !hasStates => GrainTables.None,
-                null => GrainTables.WithoutReminders,
-                false => GrainTables.Both,
-            };
+            // A restore writes its mark before its rows, so these requests have the opposite order.
+            var row = await FindAsync(ClientOf(table), IsOf(serviceId), cancellationToken);
+            var mark = await FindMarkAsync(ClientOf(table), serviceId, cancellationToken);
+            return IsRestoring(mark) ? TableContent.Restoring
+                : row is not null ? TableContent.Filled
+                : mark is not null ? TableContent.Empty
+                : TableContent.Absent;
         },
         cancellationToken);
 
@@ -61,9 +59,13 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
         },
         cancellationToken);
 
-    public Task<bool> HasRowsAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
-        async () => await HasAnyAsync(States, IsOf(serviceId), cancellationToken) is true
-            || await HasAnyAsync(Reminders, IsOf(serviceId), cancellationToken) is true,
+    // A merge leaves the mark of a restore as it is.
+    public Task MarkAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+        async () =>
+        {
+            await Reminders.UpsertEntityAsync(MarkOf(serviceId), TableUpdateMode.Merge, cancellationToken);
+            return await States.UpsertEntityAsync(MarkOf(serviceId), TableUpdateMode.Merge, cancellationToken);
+        },
         cancellationToken);
 
     public Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken) => UseAsync(
@@ -75,7 +77,7 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
                 await CopyAsync(States, $"{IsOf(serviceId)} and {names}");
             }
 
-            if (await HasAnyAsync(Reminders, IsOf(serviceId), cancellationToken) is true)
+            if (await FindAsync(Reminders, IsOf(serviceId), cancellationToken) is not null)
             {
                 await CopyAsync(Reminders, IsOf(serviceId));
             }
@@ -92,20 +94,26 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
         },
         cancellationToken);
 
-    public Task RestoreAsync(string serviceId, IEnumerable<GrainRow> rows, CancellationToken cancellationToken) => UseAsync(
+    public Task RestoreAsync(
+        string serviceId, IReadOnlyList<GrainTable> tables, IEnumerable<GrainRow> rows, CancellationToken cancellationToken) => UseAsync(
         async () =>
         {
-            var mark = RestoreMarkOf(serviceId);
-            await Reminders.CreateIfNotExistsAsync(cancellationToken);
-            await Reminders.UpsertEntityAsync(mark, cancellationToken: cancellationToken);
-            await States.CreateIfNotExistsAsync(cancellationToken);
+            foreach (var table in tables)
+            {
+                await BeginRestoreAsync(ClientOf(table), serviceId, cancellationToken);
+            }
 
             // An upsert, because the client repeats a request whose response was lost.
             await Parallel.ForEachAsync(
-                rows, new ParallelOptions { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken },
-                async (row, token) => await (row.IsReminder ? Reminders : States)
+                rows.Where(row => tables.Contains(row.Table)), ManyAtOnce(cancellationToken),
+                async (row, token) => await ClientOf(row.Table)
                     .UpsertEntityAsync(ToEntity(row, serviceId), TableUpdateMode.Replace, token));
-            return await Reminders.DeleteEntityAsync(mark.PartitionKey, mark.RowKey, cancellationToken: cancellationToken);
+            foreach (var table in tables)
+            {
+                await ClientOf(table).UpsertEntityAsync(MarkOf(serviceId), TableUpdateMode.Replace, cancellationToken);
+            }
+
+            return true;
         },
         cancellationToken);
 
@@ -115,20 +123,47 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
     private static string IsOf(string serviceId) => $"PartitionKey ge '{serviceId}_' and PartitionKey lt '{serviceId}`'";
 
     // It is outside the service's range of keys.
-    private static TableEntity RestoreMarkOf(string serviceId) => new($"{serviceId}~restoring", "mark");
+    private static TableEntity MarkOf(string serviceId) => new($"{serviceId}~mark", "mark");
 
-    // Null if the table does not exist.
-    private static async Task<bool?> HasAnyAsync(TableClient table, string filter, CancellationToken cancellationToken)
+    private static bool IsRestoring(TableEntity? mark) => mark?.GetBoolean(RestoringColumn) == true;
+
+    private static ParallelOptions ManyAtOnce(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = RequestsAtOnce, CancellationToken = cancellationToken };
+
+    private static Task<TableEntity?> FindMarkAsync(TableClient table, string serviceId, CancellationToken cancellationToken) =>
+        FindAsync(table, $"PartitionKey eq '{MarkOf(serviceId).PartitionKey}'", cancellationToken);
+
+    // Null also if the table does not exist.
+    private static async Task<TableEntity?> FindAsync(TableClient table, string filter, CancellationToken cancellationToken)
     {
         try
         {
-            return await table.QueryAsync<TableEntity>(filter, maxPerPage: 1, [nameof(TableEntity.RowKey)], cancellationToken)
-                .AnyAsync(cancellationToken);
+            return await table.QueryAsync<TableEntity>(filter, maxPerPage: 1, cancellationToken: cancellationToken)
+                .FirstOrDefaultAsync(cancellationToken);
         }
         catch (RequestFailedException e) when (e.ErrorCode == "TableNotFound")
         {
             return null;
         }
+    }
+
+    private static async Task BeginRestoreAsync(TableClient table, string serviceId, CancellationToken cancellationToken)
+    {
+        await table.CreateIfNotExistsAsync(cancellationToken);
+        if (!IsRestoring(await FindMarkAsync(table, serviceId, cancellationToken)))
+        {
+            var mark = MarkOf(serviceId);
+            mark[RestoringColumn] = true;
+            await table.UpsertEntityAsync(mark, TableUpdateMode.Replace, cancellationToken);
+            return;
+        }
+
+        // The interrupted restore may have written another copy. No silo has started since, so all these rows are from it.
+        string[] keys = [nameof(TableEntity.PartitionKey), nameof(TableEntity.RowKey)];
+        await Parallel.ForEachAsync(
+            table.QueryAsync<TableEntity>(IsOf(serviceId), select: keys, cancellationToken: cancellationToken),
+            ManyAtOnce(cancellationToken),
+            async (row, token) => await table.DeleteEntityAsync(row.PartitionKey, row.RowKey, cancellationToken: token));
     }
 
     // Both tables have only texts and bytes.
@@ -165,6 +200,8 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
 
         return row;
     }
+
+    private TableClient ClientOf(GrainTable table) => table == GrainTable.States ? States : Reminders;
 
     private async Task<T> UseAsync<T>(Func<Task<T>> use, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Shop;
@@ -78,9 +79,7 @@ public sealed class ApplicationRestoreTests : IDisposable
         Assert.Contains("already has states", (await RunAsync(ExitCode.Refused, restore)).Error);
 
         await grains.DropGrainTablesAsync();
-        var (exitCode, _, error) = await Tool.TryAsync(HostedSilo.ShopCommand(
-            [.. options, "--urls", "http://127.0.0.1:0", "--silo-port", Ports.Free(), "--gateway-port", Ports.Free()]));
-        Assert.True(exitCode == 1 && error.Contains("has no table of grain state", StringComparison.Ordinal), error);
+        await AssertStartIsRefusedAsync(options);
         await RunAsync(ExitCode.Unavailable, backup);
         await RunAsync(ExitCode.Refused, [.. restore, "--until", "2020-01-01T00:00:00Z"]);
         await RunAsync(ExitCode.Ok, restore);
@@ -90,6 +89,132 @@ public sealed class ApplicationRestoreTests : IDisposable
         await grains.DropGrainTablesAsync();
         await RunAsync(ExitCode.Ok, "grain-storage", "forget", "--store", server.Connection);
         await RunAsync(ExitCode.Ok, backup);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_backup_that_cannot_save_the_services_own_grain_state_saves_the_ledgers_and_fails()
+    {
+        await using var server = await StartAsync(Postgres);
+        await UseShopAsync(OptionsOf(server), StartPlanAsync);
+        var foreign = server.Connection + "?schema=foreign_grains";
+        await using (var place = IGrainStateStore.Of(foreign))
+        {
+            await place.CreateTablesAsync(default);
+            await place.MarkAsync("other", default);
+        }
+
+        var withoutTemp = ServerProcess.Program("synod.dll", BackupOf(server));
+        withoutTemp.Environment["TMPDIR"] = _scratch["missing"];
+        var (exitCode, _, error) = await Tool.TryAsync(withoutTemp);
+        Assert.True(exitCode == (int)ExitCode.Unavailable && error.Contains("Set TMPDIR", StringComparison.Ordinal), error);
+        Assert.Contains("The ledgers are sound", (await RunAsync(ExitCode.VerificationFailed, "backup", "verify", Backup)).Error);
+
+        var wrong = await RunAsync(ExitCode.Unavailable, [.. BackupOf(server), "--grain-storage", foreign]);
+        Assert.Contains("has no table of grain state for this service", wrong.Error);
+
+        await server.SqlAsync("alter schema synod_grains rename to moved");
+        var moved = await RunAsync(ExitCode.Ok, [.. BackupOf(server), "--grain-storage", server.Connection + "?schema=moved"]);
+        Assert.Contains("but the store has recorded", moved.Error);
+    }
+
+    [TheoryIf(Has.Azurite | Has.Postgres)]
+    [InlineData(Tables)]
+    [InlineData(Postgres)]
+    public async Task Only_the_table_that_is_lost_is_restored(string kind)
+    {
+        await using var server = await StartAsync(kind);
+        await UseShopAsync(OptionsOf(server), async app =>
+        {
+            await StartPlanAsync(app);
+            await RunAsync(ExitCode.Ok, BackupOf(server));
+            await Wallet(app, "ada").TopUpAsync("2", 1m);
+            await ReadInboxAsync(app, "ada", 4);
+        });
+        await using var place = IGrainStateStore.Of(server.Connection);
+        List<GrainRow> before = [];
+        await place.ReadAsync("synod", before.Add, default);
+        string[] restore = ["grain-storage", "restore", Backup, "--grain-storage", server.Connection];
+
+        // Another service that shares the place has created the table anew.
+        await server.DropAsync(GrainTable.Reminders);
+        await place.CreateTablesAsync(default);
+        Assert.Contains("has no table of reminders", (await RunAsync(ExitCode.Unavailable, BackupOf(server))).Error);
+        Assert.Contains("only the reminders", (await RunAsync(ExitCode.Ok, restore)).Error);
+
+        List<GrainRow> after = [];
+        await place.ReadAsync("synod", after.Add, default);
+        Assert.Equal(before, after);
+        Assert.EndsWith("Name an empty place.\n", (await RunAsync(ExitCode.Refused, restore)).Error);
+        await server.DropAsync(GrainTable.States);
+        Assert.Contains("only the states", (await RunAsync(ExitCode.Ok, restore)).Error);
+    }
+
+    [TheoryIf(Has.Postgres)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_replacement_without_grain_state_starts_only_on_the_grain_storage_that_has_survived(bool isManifestLost)
+    {
+        await using var original = await StartAsync(Postgres);
+        await UseShopAsync(OptionsOf(original), StartPlanAsync);
+        await RunAsync(ExitCode.Ok, isManifestLost ? BackupOf(original) : [.. BackupOf(original), "--without-grain-storage"]);
+        if (isManifestLost)
+        {
+            File.Delete(Path.Combine(Backup, "manifest"));
+        }
+
+        await using var server = await StartAsync(Postgres);
+        var restored = await RunAsync(
+            ExitCode.Ok, "restore", Backup, "--store", server.Connection, "--key", SigningKey, "--replace", "--after-loss", "--cut");
+
+        Assert.Contains("the backup lacks the application's grain storage", restored.Error);
+        await AssertStartIsRefusedAsync(OptionsOf(server));
+        await UseShopAsync(OptionsOf(server, original), app => ReadInboxAsync(app, "ada", 3));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_cut_that_leaves_the_grains_ahead_names_the_time_that_avoids_it()
+    {
+        await using var server = await StartAsync(Postgres);
+        await UseShopAsync(OptionsOf(server), async app =>
+        {
+            // Each run adds far fewer blocks than the one before, so that it gets a segment of its own.
+            foreach (var count in new[] { 25, 5, 1 })
+            {
+                for (var number = 0; number < count; number++)
+                {
+                    await Wallet(app, "ada").TopUpAsync($"{count}-{number}", 1m);
+                }
+
+                await RunAsync(ExitCode.Ok, BackupOf(server));
+            }
+        });
+        File.Delete(Directory.GetFiles(Path.Combine(Backup, "chains", "books", "0"), "*.blocks").MaxBy(File.GetLastWriteTimeUtc)!);
+
+        var warned = await RestoreAsync("newest");
+        var until = Regex.Match(warned.Error, @"may mention entries that the ledgers lack.* --until (\S+Z)\.").Groups[1].Value;
+        Assert.True(until.Length > 0, warned.Error);
+        Assert.DoesNotContain("may mention entries", (await RestoreAsync("earlier", "--until", until)).Error);
+
+        Task<CliRun> RestoreAsync(string name, params string[] options) => RunAsync(
+            ExitCode.Ok,
+            [
+                "restore", Backup, "--cut", "--store", $"{server.Connection}?schema={name}", "--key", _scratch[name + ".key"],
+                "--grain-storage", $"{server.Connection}?schema={name}_grains", .. options,
+            ]);
+    }
+
+    private static async Task StartPlanAsync(IHost app)
+    {
+        await Wallet(app, "ada").TopUpAsync("1", 25m);
+        await Wallet(app, "ada").StartPlanAsync();
+        await ReadInboxAsync(app, "ada", 3);
+    }
+
+    private static async Task AssertStartIsRefusedAsync(string[] options)
+    {
+        var (exitCode, _, error) = await Tool.TryAsync(HostedSilo.ShopCommand(
+            [.. options, "--urls", "http://127.0.0.1:0", "--silo-port", Ports.Free(), "--gateway-port", Ports.Free()]));
+        Assert.True(exitCode == 1 && error.Contains("has no table of grain state", StringComparison.Ordinal), error);
     }
 
     private static IWallet Wallet(IHost app, string owner) =>

@@ -18,15 +18,13 @@ internal sealed class GrainBackend(AzuriteServer? azurite, PostgresServer? postg
 
     public async Task DropGrainTablesAsync()
     {
-        if (azurite is null)
-        {
-            await SqlAsync("drop schema synod_grains cascade");
-            return;
-        }
-
-        await TableServices.Connect(Connection).DeleteTableAsync("OrleansGrainState");
-        await TableServices.Connect(Connection).DeleteTableAsync("OrleansReminders");
+        await DropAsync(GrainTable.States);
+        await DropAsync(GrainTable.Reminders);
     }
+
+    public Task DropAsync(GrainTable table) => azurite is null
+        ? SqlAsync($"drop table synod_grains.{(table == GrainTable.States ? "grain_state" : "grain_reminders")}")
+        : TableServices.Connect(Connection).DeleteTableAsync(table == GrainTable.States ? "OrleansGrainState" : "OrleansReminders");
 
     public ValueTask DisposeAsync() => azurite?.DisposeAsync() ?? postgres!.DisposeAsync();
 }

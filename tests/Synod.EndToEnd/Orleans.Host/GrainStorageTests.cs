@@ -215,11 +215,11 @@ public sealed class GrainStorageTests : IAsyncLifetime
 
         List<GrainRow> rows = [];
         await _place.ReadAsync(Service, rows.Add, default);
-        Assert.False(await _place.HasRowsAsync("copy", default));
-        await _place.RestoreAsync("copy", rows, default);
+        Assert.Equal(GrainTables.Both, (await GrainTables.OfAsync(_place, "copy", default)).Lost);
+        await _place.RestoreAsync("copy", GrainTables.Both, rows, default);
 
         Assert.Equal(keys.Length + 1, rows.Count);
-        Assert.True(await _place.HasRowsAsync("copy", default));
+        Assert.Equal(new(TableContent.Filled, TableContent.Filled), await GrainTables.OfAsync(_place, "copy", default));
         Assert.Equal(TimeSpan.FromDays(30), (await (await OpenRemindersAsync("copy")).ReadRow(Ada, "fee"))!.Period);
         _storage = OpenStorage("copy");
         foreach (var key in keys)
@@ -249,18 +249,49 @@ public sealed class GrainStorageTests : IAsyncLifetime
     [TheoryIf(Both)]
     [InlineData(Tables, "has not finished")]
     [InlineData(Postgres, "has no table of grain state")]
-    public async Task No_silo_starts_on_an_interrupted_restore(string kind, string refusal)
+    public async Task No_silo_starts_on_an_interrupted_restore_and_its_repeat_leaves_only_its_own_rows(string kind, string refusal)
     {
         await StartAsync(kind);
         var note = new Note();
         await _place.PrepareAsync(Service, note, Assert.Fail, default);
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(Wallet($"{number}"), new([]), "saved")));
+        List<GrainRow> rows = [];
+        await _place.ReadAsync(Service, rows.Add, default);
         await _server.DropGrainTablesAsync();
+        await _place.PrepareAsync("other", new Note(), Assert.Fail, default);
+        _storage = OpenStorage("other");
+        await WriteAsync(Ada, new([]), "of another service");
 
-        var failing = Enumerable.Range(0, 1).Select<int, GrainRow>(_ => throw new NotSupportedException());
-        await Assert.ThrowsAsync<NotSupportedException>(() => _place.RestoreAsync(Service, failing, default));
-
+        var failing = rows.Select((row, number) => number < 150 ? row : throw new NotSupportedException());
+        await Assert.ThrowsAsync<NotSupportedException>(() => _place.RestoreAsync(Service, GrainTables.Both, failing, default));
         var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync(Service, note, Assert.Fail, default));
         Assert.Contains(refusal, refused.Message, StringComparison.Ordinal);
+
+        await _place.RestoreAsync(Service, (await GrainTables.OfAsync(_place, Service, default)).Lost, [rows[^1]], default);
+        await _place.PrepareAsync(Service, note, Assert.Fail, default);
+        List<GrainRow> restored = [];
+        await _place.ReadAsync(Service, restored.Add, default);
+        Assert.Equal([rows[^1]], restored);
+        Assert.Equal(["of another service"], (await ReadAsync(Ada)).State);
+    }
+
+    [TheoryIf(Both)]
+    [InlineData(Tables)]
+    [InlineData(Postgres)]
+    public async Task A_service_without_rows_starts_on_its_place_under_another_name_but_not_on_the_tables_of_another_service(string kind)
+    {
+        await StartAsync(kind);
+        var note = new Note();
+        await note.WriteGrainStorageAsync("elsewhere", default);
+
+        var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync("other", note, Assert.Fail, default));
+        Assert.Contains("had one in 'elsewhere'", refused.Message, StringComparison.Ordinal);
+        Assert.Equal("elsewhere", await note.ReadGrainStorageAsync(default));
+
+        List<string> reports = [];
+        await _place.PrepareAsync(Service, note, reports.Add, default);
+        Assert.Contains("has recorded 'elsewhere'", Assert.Single(reports), StringComparison.Ordinal);
+        Assert.Equal(_place.Address, await note.ReadGrainStorageAsync(default));
     }
 
     [FactIf(Has.Postgres)]

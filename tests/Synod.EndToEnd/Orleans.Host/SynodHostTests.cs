@@ -181,7 +181,7 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
         Assert.Equal(0, await first.Process.StopAsync());
 
         Assert.Equal("kept", await second.Http.GetStringAsync("/notes/a"));
-        Assert.Equal("1", await postgres.SqlAsync("select count(*) from synod_grains.grain_state"));
+        Assert.Equal("1", await postgres.SqlAsync("select count(*) from synod_grains.grain_state where grain_type <> ''"));
         Assert.DoesNotContain("could not warm up", second.Process.Output, StringComparison.Ordinal);
         Assert.Equal(first.Process.Lines.Count(line => line == Announcement), second.Process.Lines.Count(line => line == Announcement));
     }
