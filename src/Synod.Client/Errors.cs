@@ -36,6 +36,9 @@ public sealed class SynodProblemException(int status, Problem problem)
     /// <summary>True if an earlier attempt of the write may have happened.</summary>
     internal bool FollowsUnknown { get; init; }
 
+    /// <summary>True if another change of the account came first, and this one was surely never applied. Then it undoes none.</summary>
+    internal bool IsOvertakenChange => Problem.Code == ProblemCodes.AccountChanged && !FollowsUnknown;
+
     private static string Describe(int status, Problem problem)
     {
         var head = (problem.Item is { } item ? $"Item {item}: " : "")

@@ -92,7 +92,7 @@ public static class SynodLimits
                 await client.ChangeAccountAsync(ledger, change, cancellationToken);
                 return outcome;
             }
-            catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.AccountChanged && attempt < MaxAttempts)
+            catch (SynodProblemException e) when (e.IsOvertakenChange && attempt < MaxAttempts)
             {
                 // Sending the limits that were read would undo the other change.
                 account = await client.ReadAccountAsync(ledger, account.Id, cancellationToken: cancellationToken);

@@ -43,7 +43,7 @@ internal sealed class AccountChanger(CommandSession session, DebitLimitOptions l
             {
                 return await SendAsync(withLimits with { Revision = account.Revision });
             }
-            catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.AccountChanged && attempt < MaxAttempts)
+            catch (SynodProblemException refusal) when (refusal.IsOvertakenChange && attempt < MaxAttempts)
             {
                 // The limits that were read may be stale, and sending them would undo the other change.
             }

@@ -7,6 +7,13 @@ internal static class ChartMerge
     public static bool Contains(IReadOnlyList<ChartRule> chart, IReadOnlyList<ChartRule> rules) =>
         chart.Where(rules.Contains).SequenceEqual(rules) && CountUnreachable(chart) <= CountUnreachable(rules);
 
+    /// <summary>True if no earlier rule of a chart takes all accounts of one of its rules.</summary>
+    public static bool Reaches(IReadOnlyList<ChartRule> chart, ChartRule rule)
+    {
+        ChartRule[] earlier = [.. chart.TakeWhile(other => other != rule)];
+        return CountUnreachable([.. earlier, rule]) == CountUnreachable(earlier);
+    }
+
     /// <summary>Makes the changes from one declaration to the next in an edited chart.</summary>
     /// <returns>The merged rules; null if an edit and the declaration change the same rule differently, or the order conflicts.</returns>
     public static IReadOnlyList<ChartRule>? Merge(

@@ -34,6 +34,9 @@ internal abstract record ChartPlan
         private string Difference =>
             $"The ledger's chart differs from the declared one in {ChartMerge.DescribeDifference(_stored, _declared)}.";
 
+        private Conflict UnknownOrigin =>
+            new($"{Difference} It was edited. To keep the edits, add the chart that you declared before to EarlierCharts.");
+
         private bool IsReplaceable => chart.Revision == 0 || _earlier.Append(_declared).Any(rules => rules.SequenceEqual(_stored));
 
         public ChartPlan Decide()
@@ -99,9 +102,7 @@ internal abstract record ChartPlan
                 return UpdateTo(_declared);
             }
 
-            return before is null
-                ? new Conflict($"{Difference} It was edited. To keep the edits, add the chart that you declared before to EarlierCharts.")
-                : MergeFrom(before);
+            return before is null ? UnknownOrigin : MergeFrom(before);
         }
 
         // Without a record, the chart counts as an edit of the longest declared chart that it contains.
@@ -112,17 +113,31 @@ internal abstract record ChartPlan
                 return MergeFrom(before);
             }
 
-            return _own.AllowsEdits
-                ? UpdateTo(_stored)
-                : new Conflict($"{Difference} To replace its rules, add them to EarlierCharts. To keep them, set AllowsEdits.");
+            if (!_own.AllowsEdits)
+            {
+                return new Conflict($"{Difference} To replace its rules, add them to EarlierCharts. To keep them, set AllowsEdits.");
+            }
+
+            // Declared rules were edited too, so the most similar earlier chart shows what the declaration changes.
+            if (_earlier is not [])
+            {
+                return MergeFrom(_earlier.MaxBy(rules => rules.Intersect(_stored).Count())!);
+            }
+
+            return _own.Version == 0 ? UpdateTo(_stored) : UnknownOrigin;
         }
 
         private ChartPlan MergeFrom(ValueList<ChartRule> before) =>
-            ChartMerge.Merge(before, _declared, _stored) is { } merged && (_own.AllowsEdits || ChartMerge.Contains(merged, _declared))
+            ChartMerge.Merge(before, _declared, _stored) is { } merged && IsInForce(merged, before)
                 ? UpdateTo(merged)
                 : new Conflict(
                     $"{Difference} Its edits conflict with the declaration. Give it the declared rules with 'synod chart set', "
                     + "or add its rules to EarlierCharts.");
+
+        // Even an allowed edit must not hide a rule that the declaration adds or changes.
+        private bool IsInForce(IReadOnlyList<ChartRule> merged, ValueList<ChartRule> before) => _own.AllowsEdits
+            ? _declared.Except(before).All(rule => ChartMerge.Reaches(merged, rule))
+            : ChartMerge.Contains(merged, _declared);
 
         private Update UpdateTo(IReadOnlyList<ChartRule> rules)
         {

@@ -8,31 +8,47 @@ public sealed partial class LedgerShards
     /// are resolved. The change must apply to every transaction that is decided after the response, but those legs were checked before the
     /// change and could be decided later. A change of the status must also reach the shards that decide the account's scheduled payments.
     /// </summary>
-    private async Task<CommandResult> ResolveBeforeAsync(IShard shard, ChangeAccount change, CommandResult.Done done)
+    private async Task<CommandResult> CompleteChangeAsync(IShard shard, ChangeAccount change, CommandResult result)
     {
         const string Open =
             "The account was changed, but earlier transactions on it are still in progress. Repeat the request to wait for them.";
+        if (result is CommandResult.Done done && !await TryResolveBeforeAsync(shard, change, done.Place.Index))
+        {
+            return new CommandResult.Failed(new OutcomeUnknownException(Open));
+        }
+
+        // This may be the late retry of a change that was applied, but did not reach the other shards. The refusal is true either way.
+        if (change.Status is not null && result is CommandResult.Refused { Why.Code: RefusalCode.AccountChanged })
+        {
+            _ = await TryResolveBeforeAsync(shard, change, ulong.MaxValue);
+        }
+
+        return result;
+    }
+
+    private async Task<bool> TryResolveBeforeAsync(IShard shard, ChangeAccount change, ulong position)
+    {
         var contention = _across.NewContention();
         try
         {
             while (!contention.IsOver)
             {
                 var holds = await shard.HoldsOfAsync([change.Id], CancellationToken.None);
-                var before = holds.Where(hold => hold.Position < done.Place.Index).ToArray();
+                var before = holds.Where(hold => hold.Position < position).ToArray();
                 var open = await _across.Resolver.ResolveAsync(shard, before, CancellationToken.None);
                 if (open.Undecided.Count == 0 && (change.Status is null || await TryNoteFreezeAsync(shard, change, open.Reserved)))
                 {
-                    return done;
+                    return true;
                 }
 
                 await contention.PauseAsync(CancellationToken.None);
             }
 
-            return new CommandResult.Failed(new OutcomeUnknownException(Open));
+            return false;
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            return new CommandResult.Failed(new OutcomeUnknownException(Open));
+            return false;
         }
     }
 

@@ -231,9 +231,9 @@ public sealed partial class LedgerShards(
             var result = answers[i] is CommandResult.Refused refused
                 ? await ReconsiderAsync(shard, command, validity, refused)
                 : answers[i];
-            if (command is ChangeAccount change && result is CommandResult.Done done)
+            if (command is ChangeAccount change)
             {
-                result = await ResolveBeforeAsync(shard, change, done);
+                result = await CompleteChangeAsync(shard, change, result);
             }
 
             Follow(shard, command, result);

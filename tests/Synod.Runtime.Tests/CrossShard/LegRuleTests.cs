@@ -75,6 +75,25 @@ public class LegRuleTests
     }
 
     // The clock moves, since the router pauses before it checks what it has told the other shards.
+    [Fact]
+    public async Task A_late_retry_of_an_unfreezing_is_refused_and_still_tells_the_other_shards()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        await bank.SubmitAsync(Dinner with { Pending = new() { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(1)) } });
+        await ChangeAsync(bank, AccountStatus.Frozen);
+        bank.Time.Advance(TimeSpan.FromMinutes(2));
+
+        // As if the router had crashed after the change, and another change had followed.
+        var unfreezing = new ChangeAccount(Bob, 1) { Status = AccountStatus.Open };
+        await bank.Ledger.ShardOf(Bob).SubmitAsync([unfreezing, new ChangeAccount(Bob, 2) { Overdraft = new(new Amount(1)) }], default);
+        var retry = bank.SubmitAsync(unfreezing);
+        await bank.Time.AdvanceUntilAsync(TimeSpan.FromMilliseconds(20), () => retry.IsCompleted);
+
+        Assert.Equal(RefusalCode.AccountChanged, Assert.IsType<CommandResult.Refused>(await retry).Why.Code);
+        Assert.Equal("60", await bank.BalanceAsync(Shop));
+    }
+
     private static async Task ChangeAsync(ShardedBank bank, AccountStatus status)
     {
         var change = bank.SubmitAsync(new ChangeAccount(Bob, null) { Status = status });

@@ -27,6 +27,7 @@ public sealed class ChartPlanTests
     [InlineData("a b", "a b'", "a/a b", "conflict")]
     [InlineData("a b", "a", "a b'/a b", "conflict")]
     [InlineData("a b", "a b x", "b a/a b", "conflict")]
+    [InlineData("a b", "w:* a b", "a b w:x/a b", "conflict")]
     [InlineData("a b", "a b x", "a b'", "conflict")]
     [InlineData("a b", "a b x", "a b'/a b x", "a b'")]
     public void A_higher_version_is_merged_with_the_edits(string before, string chart, string declared, string result)
@@ -34,6 +35,17 @@ public sealed class ChartPlanTests
         var next = Declare(declared) with { Version = 1, AllowsEdits = true };
 
         Assert.Equal(result, Describe(ChartPlan.For(next, Recorded(before, chart, allowsEdits: true))));
+    }
+
+    [Theory]
+    [InlineData("a b'/a b", 1, "a' b'")]
+    [InlineData("a b'", 1, "conflict")]
+    [InlineData("a b", 0, "a' b")]
+    public void An_edited_chart_without_a_record_still_gets_what_the_declaration_changes(string declared, int version, string result)
+    {
+        var next = Declare(declared) with { Version = version, AllowsEdits = true };
+
+        Assert.Equal(result, Describe(ChartPlan.For(next, new ChartDetails(3, true, RulesOf("a' b")))));
     }
 
     [Fact]
