@@ -45,9 +45,11 @@ internal sealed class HostedSilo : IAsyncDisposable
     public static ProcessStartInfo ShopCommand(string[] options) => ServerProcess.Program(
         Path.Combine(Checkout.Root, "templates", "synod", "Shop.Silo", "bin", Checkout.Configuration, "net10.0", "Shop.Silo.dll"), options);
 
-    public static async Task<HostedSilo> StartShopAsync(string[] options)
+    public static Task<HostedSilo> StartShopAsync(string[] options) => StartAsync(ShopCommand, options);
+
+    public static async Task<HostedSilo> StartAsync(Func<string[], ProcessStartInfo> command, string[] options)
     {
-        var silo = new HostedSilo(ShopCommand, options);
+        var silo = new HostedSilo(command, options);
         await silo.Process.Heard;
         return silo;
     }
