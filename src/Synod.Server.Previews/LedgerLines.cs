@@ -61,6 +61,12 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             ? (known.Asset, known.NormalSide)
             : null;
 
+    public async Task<Asset?> FindChartAssetAsync(AccountId account)
+    {
+        var chart = await client.ReadChartAsync(ledger, cancellationToken);
+        return Chart.Create(chart.Revision, chart.Rules)!.NewAccount(account)?.Asset;
+    }
+
     public async Task<bool> AllowsMarkerAsync()
     {
         if (await client.ReadKeysAsync(ledger, cancellationToken) is [{ Members: not null }, ..])

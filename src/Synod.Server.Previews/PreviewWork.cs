@@ -42,7 +42,9 @@ internal sealed class PreviewWork(
 
     /// <exception cref="ProblemException">The form cannot be used.</exception>
     /// <exception cref="SynodException">The ledger cannot be read.</exception>
-    public async Task<IReadOnlyList<Stream>> WriteAsync(PreviewKind kind)
+    public Task<IReadOnlyList<Stream>> WriteAsync(PreviewKind kind) => Wording.ForFormAsync(() => AnswerAsync(kind));
+
+    private async Task<IReadOnlyList<Stream>> AnswerAsync(PreviewKind kind)
     {
         var file = new StatementFile(form.File, cancel);
         if (file.Kind.UnpackedBytes > MaxUnpackedBytes)
@@ -61,7 +63,7 @@ internal sealed class PreviewWork(
         }
         catch (EncodingException exception)
         {
-            throw PreviewForm.Malformed(AnswerOption.Encoding.Name, exception.ForForm);
+            throw PreviewForm.Malformed(AnswerOption.Encoding.Name, exception.Message);
         }
         catch (FormatException exception)
         {

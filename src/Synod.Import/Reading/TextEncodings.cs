@@ -38,8 +38,7 @@ internal static class TextEncodings
 /// <summary>A file has bytes that are invalid in the encoding in which it is read.</summary>
 /// <param name="line">The line of the first such byte, from 1.</param>
 internal sealed class EncodingException(long line, Encoding encoding, Exception inner) : FormatException(
-    $"line {line} is not valid {encoding.WebName}. Name the file's encoding, as in --encoding windows-1252", inner)
-{
-    /// <summary>The message for a form, which has a field in place of the option.</summary>
-    public string ForForm => $"Line {line} is not valid {encoding.WebName}. Name the file's encoding, such as windows-1252.";
-}
+    Wording.Of(
+        cli: $"line {line} is not valid {encoding.WebName}. Name the file's encoding, as in --encoding windows-1252",
+        form: $"Line {line} is not valid {encoding.WebName}. Name the file's encoding, such as windows-1252."),
+    inner);

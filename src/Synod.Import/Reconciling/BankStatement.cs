@@ -28,8 +28,8 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
     public DateOnly ClosingDate => (chosenDate ?? OwnClosingDate) switch
     {
         { Year: >= 1970 and <= LedgerDays.LastYear } day => day,
-        { } day => throw new FormatException($"it ends on {day:O}: name the day of its balance with --closing-date"),
-        null => throw new FormatException("it has no line and no dated balance: name the day of its balance with --closing-date"),
+        { } day => throw new FormatException($"it ends on {day:O}: {DateAdvice}"),
+        null => throw new FormatException($"it has no line and no dated balance: {DateAdvice}"),
     };
 
     public DateOnly First => Lines.Min(line => (DateOnly?)line.PostedOn) ?? ClosingDate;
@@ -44,8 +44,12 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
 
     /// <summary>A warning if lines may be missing before the last balance; else null.</summary>
     public string? Warning => _closings is [.., var last] && IsDetached(last) && (_end is null || ClosingDate > End)
-        ? $"the file's lines end on {End:O}, and its balance is of {last.Date:O}: give the balance of {End:O} with --closing-balance"
+        ? $"the file's lines end on {End:O}, and its balance is of {last.Date:O}: give the balance of {End:O} "
+            + Wording.Of(cli: "with --closing-balance", form: "as the 'Closing balance'")
         : null;
+
+    private static string DateAdvice =>
+        Wording.Of(cli: "name the day of its balance with --closing-date", form: "give the day of its balance as the 'Closing date'");
 
     private DateOnly? LastLineDay => Lines.Max(line => (DateOnly?)line.PostedOn);
 

@@ -17,8 +17,9 @@ internal static class ReconcileOption
     public static readonly AnswerOption Match =
         new("match", "LINES=IDS", "Match lines with postings by hand: 4,6=payout-1,payout-2", Repeats: true);
 
-    public static readonly AnswerOption FeeAccount =
-        new("fee-account", "ID", "Book the difference of accepted and manual matches to this account");
+    public static readonly AnswerOption FeeAccount = new(
+        "fee-account", "[LINES=]ID",
+        "Book the difference of accepted and manual matches to this account, or only that of some lines: 4,6=costs:card", Repeats: true);
 
     public static readonly AnswerOption Unmatch =
         new("unmatch", "LINE", "Undo the match of a line or a posting, and reverse the line's fee or import", Repeats: true);
@@ -43,6 +44,9 @@ internal static class ReconcileOption
 /// <summary>The values of options, as a person typed them. Reading a bad one throws a <see cref="ChoiceException"/>.</summary>
 internal sealed class Choices(IEnumerable<(AnswerOption Option, string Value)> given)
 {
+    /// <summary>The key of <see cref="FeeAccounts"/> for the lines without an account of their own.</summary>
+    public const long OtherLines = -1;
+
     private readonly ILookup<AnswerOption, string> _given = given.ToLookup(choice => choice.Option, choice => choice.Value.Trim());
 
     public int Days => Of(ReconcileOption.Days) is not { } text ? Matcher.DefaultDays
@@ -55,6 +59,10 @@ internal sealed class Choices(IEnumerable<(AnswerOption Option, string Value)> g
             : throw new ChoiceException(
                 ReconcileOption.Match, $"Use LINES=IDS with up to {Matcher.MaxLines} lines, such as 4,6=payout-1,payout-2."));
 
+    /// <summary>The accounts for differences, by line number.</summary>
+    public ILookup<long, AccountId> FeeAccounts =>
+        _given[ReconcileOption.FeeAccount].SelectMany(FeesOf).ToLookup(fee => fee.Line, fee => fee.Account);
+
     public static long? NumberOf(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
@@ -65,13 +73,24 @@ internal sealed class Choices(IEnumerable<(AnswerOption Option, string Value)> g
     /// <summary>The values of a repeated option, each of which may be a list with commas.</summary>
     public IEnumerable<string> ListOf(AnswerOption option) => _given[option].SelectMany(Split).Distinct();
 
-    public AccountId? AccountOf(AnswerOption option) => Of(option) is not { } text ? null
-        : AccountId.TryParse(text, out var id) ? id
-        : throw new ChoiceException(option, $"'{text}' is not a valid account id.");
+    public AccountId? AccountOf(AnswerOption option) => Of(option) is { } text ? ReadAccount(option, text) : null;
 
     public DateOnly? DayOf(AnswerOption option) => Of(option) is not { } text ? null
         : LedgerDays.FromIso(text) is { Year: >= 1970 and <= LedgerDays.LastYear } day ? day
         : throw new ChoiceException(option, $"Use a day such as 2026-11-30, from 1970 to {LedgerDays.LastYear}.");
+
+    private static AccountId ReadAccount(AnswerOption option, string text) =>
+        AccountId.TryParse(text, out var id) ? id : throw new ChoiceException(option, $"'{text}' is not a valid account id.");
+
+    private static IEnumerable<(long Line, AccountId Account)> FeesOf(string text)
+    {
+        var parts = text.Split('=', 2, StringSplitOptions.TrimEntries);
+        var account = ReadAccount(ReconcileOption.FeeAccount, parts[^1]);
+        long?[] lines = parts.Length == 1 ? [OtherLines] : [.. Split(parts[0]).Select(NumberOf)];
+        return lines.Length > 0 && !lines.Contains(null)
+            ? lines.Select(line => (line!.Value, account))
+            : throw new ChoiceException(ReconcileOption.FeeAccount, "Use ID or LINES=ID, such as 4,6=costs:card.");
+    }
 
     private static string[] Split(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

@@ -89,8 +89,9 @@ internal sealed class ClosingReport
     {
         if (rest == 2 * _bank)
         {
-            yield return
-                $"The balance fits with the opposite sign, as for a debt: use --closing-balance {_books.Asset.ToMajor(-rest / 2)}.";
+            var opposite = _books.Asset.ToMajor(-rest / 2);
+            yield return "The balance fits with the opposite sign, as for a debt: "
+                + Wording.Of(cli: $"use --closing-balance {opposite}.", form: $"enter {opposite} as the 'Closing balance'.");
         }
 
         if (_date > _linesEnd)
@@ -99,15 +100,18 @@ internal sealed class ClosingReport
         }
         else if (Array.Find(_open.Postings, posting => posting.Amount == rest) is { } open)
         {
-            yield return $"The open posting {open.Id} has this amount. If it needs no line, as an opening balance, use --clear {open.Id}.";
+            yield return $"The open posting {open.Id} has this amount. If it needs no line, as an opening balance, "
+                + Wording.Of(cli: $"use --clear {open.Id}.", form: "select it under 'Open', and press 'Clear'.");
         }
         else if (_sheet.OpenPostings.Except(_open.Postings).FirstOrDefault(p => IsDue(p) && p.Amount == -rest) is { } old)
         {
-            yield return $"The older posting {old.Id} has this amount. If it is not yet at the bank, count it with --since {old.Day:O}.";
+            yield return $"The older posting {old.Id} has this amount. If it is not yet at the bank, "
+                + Wording.Of(cli: $"count it with --since {old.Day:O}.", form: $"set 'Open postings since' to {old.Day:O}.");
         }
 
         yield return $"The statement for the days before {_statement.First:O} may not be reconciled yet.";
         yield return "A line of an earlier file, or the opening balance, may not be in the books.";
-        yield return $"A posting before {_open.Since:O} may not have reached the bank: use --since to count older postings.";
+        yield return $"A posting before {_open.Since:O} may not have reached the bank: "
+            + Wording.Of(cli: "use --since to count older postings.", form: "set 'Open postings since' to an earlier day to count it.");
     }
 }

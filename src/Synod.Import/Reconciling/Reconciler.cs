@@ -27,7 +27,8 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         var statements = await BankStatement.ReadAsync(map, file, scratch, tally, choices, most);
         if (statements.Length == 0)
         {
-            var why = tally.Shown is [var refused, ..] ? $". Line {refused.Line}: {refused.Detail}" : ": name the account with --account";
+            var why = tally.Shown is [var refused, ..] ? $". Line {refused.Line}: {refused.Detail}"
+                : Wording.Of(cli: ": name the account with --account", form: ": name its account under 'Account, categories and mapping'");
             throw new FormatException("it has no line to reconcile" + why);
         }
 
@@ -36,7 +37,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         {
             var names = string.Join(", ", statements.Take(ImportTally.MaxShown).Select(each => each.Account));
             var question = new OpenQuestion(
-                $"Choose the account to reconcile with --account. The file has {names}.",
+                $"Choose the account to reconcile{Wording.Of(cli: " with --account", form: "")}. The file has {names}.",
                 [.. statements.Select(each => new OpenReading(ReconcileOption.Account.Name, each.Account.Value, null))]);
             return (Reconciliation.Asking(mapText, [question]), []);
         }
@@ -54,6 +55,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         var sheet = new Worksheet(statement, books, ledger, choices);
         sheet.Fill();
         var bookings = sheet.Bookings.ConvertAll(booking => booking.Command);
+        await CheckFeeAccountsAsync(sheet.FeeAccounts, map, books.Asset);
         var writes = (await AccountsToOpenAsync(bookings, map, books.Asset)).Concat(bookings).Concat(sheet.MarkChanges());
         var report = new ClosingReport(sheet, statement, books, choices, balance, bank);
         string?[] warnings =
@@ -77,6 +79,21 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
             $"'{books.Account}' has another normal side than in the mapping, so its amounts are shown with the opposite sign",
         _ => null,
     };
+
+    private async Task CheckFeeAccountsAsync(IEnumerable<AccountId> accounts, ImportMap map, Asset asset)
+    {
+        foreach (var id in accounts)
+        {
+            var held = (await source.FindAccountAsync(id))?.Asset
+                ?? (map.Accounts.Of(id) is null ? await source.FindChartAssetAsync(id) : asset);
+            if (held != asset)
+            {
+                throw new ChoiceException(ReconcileOption.FeeAccount, held is null
+                    ? $"The account '{id}' does not exist. Open it first, or choose another account for the difference."
+                    : $"'{id}' holds {held}, but the file is in {asset}. Choose another account for the difference.");
+            }
+        }
+    }
 
     // An account that the mapping has no terms for is left to the ledger's chart.
     private async Task<List<Command>> AccountsToOpenAsync(List<Command> bookings, ImportMap map, Asset asset)

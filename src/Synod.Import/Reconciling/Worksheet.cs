@@ -11,9 +11,13 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
     private readonly Dictionary<long, BankLine> _lines = statement.Lines.ToDictionary(line => line.Number);
     private readonly Dictionary<Item, Pairing> _matchOf = [];
     private readonly HashSet<Item> _keptOpen = [];
+    private readonly ILookup<long, AccountId> _feeAccountsOf = choices.FeeAccounts;
 
     /// <summary>The reversals, fees and booked lines to send, in order, each with its change of the account.</summary>
     public List<(Command Command, Item Change)> Bookings { get; } = [];
+
+    /// <summary>The accounts to which the bookings post differences.</summary>
+    public HashSet<AccountId> FeeAccounts { get; } = [];
 
     /// <summary>All matches, also those of other files' lines.</summary>
     public IEnumerable<Pairing> Matches => _matchOf.Where(pair => pair.Key == pair.Value.Postings[0]).Select(pair => pair.Value);
@@ -25,6 +29,11 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
     /// <exception cref="ChoiceException">A choice cannot be carried out.</exception>
     public void Fill()
     {
+        if (_feeAccountsOf.FirstOrDefault(fee => fee.Key != Choices.OtherLines && !_lines.ContainsKey(fee.Key)) is { Key: var unknown })
+        {
+            throw new ChoiceException(ReconcileOption.FeeAccount, $"The file has no line {unknown} of {books.Account}.");
+        }
+
         // An import of the file's days that the file lacks came from a journal, or from another account's statement.
         var first = statement.First;
         var last = statement.Last;
@@ -127,20 +136,35 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
                 : throw new ChoiceException(option, $"Line {line.Number} already has another fee, {id}: unmatch the line first.");
         }
 
-        if (choices.AccountOf(ReconcileOption.FeeAccount) is not { } fees || fees == books.Account || size > UInt128.MaxValue)
+        if (FeeAccountOf(match) is not { } fees || fees == books.Account || size > UInt128.MaxValue)
         {
             throw new ChoiceException(
                 option,
                 $"The sums of line {line.Number} differ by {books.Asset.ToMajor(difference)}: the bank has "
                 + $"{books.Asset.ToMajor(Item.Sum(match.Lines))}, and the books have {books.Asset.ToMajor(Item.Sum(match.Postings))}. "
-                + "To book the difference, name an account for it with --fee-account.");
+                + "To book the difference, name an account for it "
+                + Wording.Of(cli: "with --fee-account.", form: "under 'Book differences to'."));
         }
 
+        FeeAccounts.Add(fees);
         var (debit, credit) = difference.Sign == books.Sign ? (books.Account, fees) : (fees, books.Account);
         return Submit(option, new SubmitTransaction(id, [new(debit, credit, new Amount((UInt128)size))], null, Metadata.None, default)
         {
             EffectiveAt = ledger.Calendar.BeginOf(line.Day),
         });
+    }
+
+    private AccountId? FeeAccountOf(Pairing match)
+    {
+        var own = match.Lines.SelectMany(line => _feeAccountsOf[line.Number]).ToArray();
+        return (own.Length > 0 ? own : _feeAccountsOf[Choices.OtherLines]).Distinct().ToArray() switch
+        {
+            [] => null,
+            [var account] => account,
+            var several => throw new ChoiceException(
+                ReconcileOption.FeeAccount,
+                $"The difference of line {match.Lines[0].Number} has several accounts: {string.Join(", ", several)}. Give only one."),
+        };
     }
 
     private void Book(BankLine line)
@@ -179,7 +203,8 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
             Undo(import.Id == books.CurrentId(line.Id) && import.ImportedDay is not null
                 ? import
                 : throw new ChoiceException(ReconcileOption.Unmatch,
-                    $"{import.Id} was not imported from this file: run 'synod import undo' on the file that it came from."));
+                    $"{import.Id} was not imported from this file: " + Wording.Of(
+                        cli: "run 'synod import undo' on the file that it came from.", form: "press 'Undo this import' on its page.")));
         }
 
         // A fee has the id that its line had in the mark, and no mark yet after an interruption.
@@ -226,5 +251,5 @@ internal sealed class Worksheet(BankStatement statement, AccountPostings books, 
         ?? throw new ChoiceException(
             option,
             $"{books.Account} has no {(option == ReconcileOption.Unmatch ? "line or " : "")}posting '{text}' around the file's days. "
-            + "--since reads older postings.");
+            + Wording.Of(cli: "--since reads older postings.", form: "Set 'Open postings since' to an earlier day to read older ones."));
 }

@@ -20,6 +20,9 @@ internal interface ILedgerLines
     /// <summary>An account's terms; null if there is no such account.</summary>
     Task<(Asset Asset, NormalSide Side)?> FindAccountAsync(AccountId account);
 
+    /// <summary>The asset with which the chart opens an account on its first use; null if the chart does not open it.</summary>
+    Task<Asset?> FindChartAssetAsync(AccountId account);
+
     /// <summary>False if the ledger would refuse <see cref="ImportedLine.Marker"/>: by its chart, or as a consortium.</summary>
     Task<bool> AllowsMarkerAsync();
 

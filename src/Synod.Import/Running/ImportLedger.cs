@@ -13,9 +13,9 @@ internal sealed record ImportLedger(LedgerName Name, LedgerCalendar Calendar, Ti
     /// <summary>Its shards. A ledger that an import creates has one.</summary>
     public ShardLayout Layout { get; init; } = new(1);
 
-    /// <summary>A refusal's detail, followed by the option that avoids the refusal, if there is one.</summary>
-    public static string Advise(string problem, string detail) =>
-        problem == PeriodClosed ? detail + " --effective DATE gives it a date in the open period." : detail;
+    /// <summary>A refusal's detail, followed by the advice that avoids the refusal, if there is one.</summary>
+    public static string Advise(string problem, string detail) => problem != PeriodClosed ? detail : detail + Wording.Of(
+        cli: " --effective DATE gives it a date in the open period.", form: " Enter a date in the open period for such lines.");
 
     /// <summary>The date on which a line is booked or undone.</summary>
     public Timestamp? DateFor(Timestamp? date) => date < ClosedBefore ? Effective ?? date : date;

@@ -71,6 +71,53 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Each_difference_goes_to_the_account_of_its_line()
+    {
+        const string both = "reconcile --accept fee --match 5=e --save";
+        await ExpectAsync($"{both} --fee-account card --fee-account wire", 2, "several accounts: card, wire");
+        await ExpectAsync($"{both} --fee-account 9=card", 2, "no line 9");
+        await ExpectAsync($"{both} --fee-account four=card", 2, "LINES=ID");
+
+        await ExpectAsync($"{both} --fee-account 4=card --fee-account wire", 0);
+
+        Assert.Equal("200", await BalanceAsync("card"));
+        Assert.Equal("-1010", await BalanceAsync("wire"));
+
+        async Task<string?> BalanceAsync(string id)
+        {
+            // A participant posts its leg after the answer. Sums wait for that.
+            await RunAsync("balances");
+            return (await _server.RunAsync($"account show {id} --json")).Json.GetProperty("balance").GetString();
+        }
+    }
+
+    [Fact]
+    public async Task A_fee_account_must_exist_or_be_opened_and_hold_the_files_currency()
+    {
+        _map = Map.Replace("\"match\": \"*\"", "\"match\": \"costs\"", StringComparison.Ordinal)
+            .Replace("\"accounts\": [", """
+                "accounts": [{ "match": "bank", "normalSide": "debit" },
+                """, StringComparison.Ordinal);
+        await RunAsync("account open dollars --asset USD/2");
+        await ExpectAsync("reconcile --accept fee --fee-account dollars", 2, "'dollars' holds USD/2");
+        await ExpectAsync("reconcile --accept fee --fee-account fees", 2, "'fees' does not exist");
+
+        _directory.Write("chart", """{"rules": [{"accounts": "fees", "asset": "EUR/2", "normalSide": "debit"}, {"accounts": "*"}]}""");
+        await RunAsync("chart set " + _directory["chart"]);
+
+        await ExpectAsync("reconcile --accept fee --fee-account fees --save", 5, "3 matched, 0 proposed");
+    }
+
+    [Fact]
+    public async Task A_line_that_another_run_has_matched_is_not_booked()
+    {
+        await ExpectAsync("reconcile --book 4", 5, "nothing was saved");
+        await ExpectAsync("reconcile --accept fee --fee-account costs --save", 5);
+
+        await ExpectAsync("reconcile --book 4 --save", 2, "Line 4 is matched with");
+    }
+
+    [Fact]
     public async Task A_match_across_the_closing_date_counts_as_open()
     {
         await ExpectAsync($"reconcile {Settle}", 0);
@@ -193,10 +240,15 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single() + "/v1/ledgers/bank/") };
         http.DefaultRequestHeaders.Add("Synod-Server", _server.Url);
         await ExpectAsync($"reconcile {Settle}", 0);
-        await ExpectAsync("reconcile --unmatch 5 --clear e --save", 5);
+        await ExpectAsync("reconcile --unmatch 5 --save", 5);
 
-        var terminal = await ExpectAsync("reconcile --book 5 --json", 5);
+        var terminal = await ExpectAsync("reconcile --book 5 --json", 0);
         Assert.Equal(terminal.Out.Trim(), await PreviewAsync("reconciliations", "book", "5"));
+        var advice = await PreviewAsync("reconciliations", "since", "2025-10-01");
+        Assert.Contains("Open postings since", advice, StringComparison.Ordinal);
+        Assert.DoesNotMatch("--clear|--since", advice);
+        await ExpectAsync("reconcile --since 2025-10-01", 5, "--clear opening");
+        await ExpectAsync("reconcile --clear e --save", 5);
         Assert.Matches("""
             "alreadyThere":3,.*"transactions":\[{"line":5,"id":"bank:\w+/2"
             """, await PreviewAsync("imports", "compare", "true"));
