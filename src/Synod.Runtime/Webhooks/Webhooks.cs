@@ -166,7 +166,9 @@ public sealed partial class Webhooks
                     next = new(ShardPositions.Join(positions));
                 }
 
-                if (await NoteAsync(shards, state, new WebhookProgress(next), cancellationToken) is { } replayed)
+                // Only an accepted event ends a failure. A dead webhook starts anew, and new positions may leave no event to send.
+                var progress = from is null && !state.Progress.IsDead ? state.Progress : new WebhookProgress(next);
+                if (await NoteAsync(shards, state, progress, cancellationToken) is { } replayed)
                 {
                     var again = state.Failed.Where(failed => failed.Index >= next[failed.Shard]).ToArray();
                     await ChangeAsync(shards, again.Select(failed => Change(state, failed, null)), cancellationToken);

@@ -28,6 +28,7 @@ public class WebhookTests
         await PayAsync(host, "t-1");
         var first = await receiver.NextAsync();
         var failing = await UntilAsync(host, "failing");
+        var resumed = await (await host.PostAsync(Hooks + "/orders/replay")).JsonAsync();
         int refused;
         lock (receiver.Statuses)
         {
@@ -37,6 +38,9 @@ public class WebhookTests
         }
 
         Assert.Equal("It answered with status 503.", failing.GetProperty("problem").GetString());
+
+        Assert.Equal("failing", resumed.GetProperty("status").GetString());
+        Assert.Equal(failing.GetProperty("failingSince").GetString(), resumed.GetProperty("failingSince").GetString());
 
         // It comes again after each 503, and after the 302.
         for (var i = 0; i < refused + 1; i++)
