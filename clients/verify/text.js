@@ -162,7 +162,8 @@ function readNote(source) {
 /** @type {(source: string) => Pick<Signed, 'text' | 'signatures'>} */
 function readSigned(source) {
   const border = source.lastIndexOf('\n\n');
-  require(border >= 0 && source.endsWith('\n') && border + 2 < source.length, 'there is no signature.');
+  require(border >= 0 && source.endsWith('\n') && border + 2 < source.length,
+    'there is no signature, or the text does not end with exactly one newline.');
   require(source.length <= MAX_NOTE, `a note has at most ${MAX_NOTE} characters.`);
   const lines = source.slice(border + 2, -1).split('\n');
   require(lines.length <= MAX_SIGNATURES, `a note has at most ${MAX_SIGNATURES} signatures.`);

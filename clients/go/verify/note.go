@@ -113,7 +113,7 @@ func (p *parser) publicKey(spki string) string {
 func readNote(source string) (note, error) {
 	border := strings.LastIndex(source, "\n\n")
 	if border < 0 || !strings.HasSuffix(source[border+2:], "\n") {
-		return note{}, fault("there is no signature")
+		return note{}, fault("there is no signature, or the text does not end with exactly one newline")
 	}
 	if strings.Count(source[border+2:], "\n") > maxSignatures {
 		return note{}, fault("a note has at most %d signatures", maxSignatures)

@@ -38,13 +38,22 @@ internal static class ProofFiles
         return (session.Get(output), text);
     }
 
+    /// <summary>Reads a proof, without the byte order mark and the changes of line ends that editors and mail programs make.</summary>
+    public static byte[] Read(string path)
+    {
+        // Latin-1 keeps every byte, so that the verifier still refuses invalid UTF-8.
+        var bytes = InputFile.ReadAllBytes(path).AsSpan();
+        var text = Encoding.Latin1.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes);
+        return Encoding.Latin1.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\n') + "\n");
+    }
+
     /// <summary>Verifies a file against the keys that the user trusts.</summary>
     /// <exception cref="CliException">The proof does not verify.</exception>
     public static T Verify<T>(
         CommandSession session, Argument<string> path, Option<string[]> keys, Func<byte[], IReadOnlyList<VerifierKey>, T> verify)
     {
         var trusted = KeyOption.Read(session.Get(keys));
-        var file = InputFile.ReadAllBytes(session.Get(path));
+        var file = Read(session.Get(path));
         try
         {
             return verify(file, trusted);

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Numerics;
+using System.Text;
 using Spectre.Console;
 using Synod.Client;
-using Synod.Hosting;
 using Synod.Proofs;
 
 namespace Synod.Cli;
@@ -131,7 +131,7 @@ internal static class StatementCommands
     {
         try
         {
-            return ReceiptBundle.Parse(InputFile.ReadAllText(path)).Parts[^1].Index;
+            return ReceiptBundle.Parse(Encoding.UTF8.GetString(ProofFiles.Read(path))).Parts[^1].Index;
         }
         catch (FormatException exception)
         {

@@ -174,7 +174,7 @@ public sealed record SignedNote(string Text, IReadOnlyList<NoteSignature> Signat
         var firstLine = NoteSyntax.LineOf(source, border + 2);
         if (border + 2 == source.Length)
         {
-            return new TextFault(firstLine, "there is no signature.");
+            return new TextFault(firstLine, "there is no signature, or the text does not end with exactly one newline.");
         }
 
         var lines = source[(border + 2)..^1].Split('\n');

@@ -71,6 +71,19 @@ public sealed class ReceiptTests : IAsyncLifetime, IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("", "\n", "")]
+    [InlineData("", "\n", "\n\n")]
+    [InlineData("\uFEFF", "\r\n", "\r\n")]
+    public async Task A_receipt_that_an_editor_has_saved_is_verified(string mark, string lineEnd, string end)
+    {
+        var text = mark + (await File.ReadAllTextAsync(_receipt)).TrimEnd('\n').ReplaceLineEndings(lineEnd) + end;
+
+        var run = await VerifyAsync(_directory.Write("saved.receipt", text), KeyFile);
+
+        Assert.True(run.Code == ExitCode.Ok, run.Error);
+    }
+
     [Fact]
     public async Task Another_ledgers_key_proves_nothing()
     {

@@ -76,7 +76,7 @@ def read_key(line: str) -> Key:
 
 def read_note(source: str) -> Note:
     text, border, signatures = limited(source, _MAX_LENGTH, "a note").rpartition("\n\n")
-    require(border and signatures.endswith("\n"), "there is no signature.")
+    require(border and signatures.endswith("\n"), "there is no signature, or the text does not end with exactly one newline.")
     require(signatures.count("\n") <= _MAX_SIGNATURES, f"a note has at most {_MAX_SIGNATURES} signatures.")
     return Note(text.split("\n"), [_read_signature(line) for line in signatures[:-1].split("\n")])
 
