@@ -14,6 +14,7 @@ internal sealed class AccessMiddleware(
     RequestDelegate next, AccessControl access, RequestRates rates, GatewayOptions options, IConfiguration configuration,
     ILedgerService ledgers, TimeProvider time, ITokenVerifier? tokens = null)
 {
+    private const string InvalidKey = "The API key is not valid: it is mistyped or revoked. Check it, or ask for a new one.";
     private const string Scheme = "Bearer ";
 
     private static readonly Problem NotSignedIn = new(
@@ -33,6 +34,10 @@ internal sealed class AccessMiddleware(
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(49);
 
     private readonly WebPageGuard _pages = new(configuration, options);
+
+    private string NoKey => tokens is null
+        ? "The API key is missing. Send it as 'Authorization: Bearer KEY'."
+        : "The API key or token is missing. Send it as 'Authorization: Bearer KEY-OR-TOKEN'.";
 
     public Task InvokeAsync(HttpContext httpContext)
     {
@@ -106,7 +111,7 @@ internal sealed class AccessMiddleware(
 
         // A refused key gets no challenge of the login, since a browser would repeat the request as its user.
         return login is null || IsKey(sent)
-            ? Refuse(httpContext, NotAdmitted())
+            ? Refuse(httpContext, NotAdmitted(sent is null ? NoKey : InvalidKey))
             : ChallengeAsync(httpContext, login, sent is null ? NotSignedIn : TokenNotAccepted);
     }
 
@@ -180,13 +185,12 @@ internal sealed class AccessMiddleware(
 
     private bool HasExpired(AccessKey key) => access.FindExpiry(key) is not null;
 
-    private Problem NotAdmitted(AccessKey key) => access.FindExpiry(key) is { } why ? new(ProblemType.Unauthorized, why) : NotAdmitted();
+    private Problem NotAdmitted(AccessKey key) =>
+        access.FindExpiry(key) is { } why ? new(ProblemType.Unauthorized, why) : NotAdmitted(InvalidKey);
 
-    private Problem NotAdmitted() => access.IsClosed || access.IsBehind
+    private Problem NotAdmitted(string detail) => access.IsClosed || access.IsBehind
         ? new(ProblemType.Starting, access.ClosedReason)
-        : new(ProblemType.Unauthorized, tokens is null
-            ? "The API key is missing or not valid. Send it as 'Authorization: Bearer KEY'."
-            : "The API key or token is missing or not valid. Send it as 'Authorization: Bearer KEY-OR-TOKEN'.");
+        : new(ProblemType.Unauthorized, detail);
 
     private Task AnswerWithoutKeysAsync(HttpContext httpContext, OperationDoc? doc)
     {
@@ -199,8 +203,8 @@ internal sealed class AccessMiddleware(
 
         // The first key ends the requests that are still waiting, queued or uploading, as a revocation does.
         var firstKey = access.WatchKeyless();
-        httpContext.Features.Set<KeyCheck>(() => firstKey.IsCancellationRequested ? NotAdmitted() : null);
-        return doc?.Waits == true ? AnswerUntilAsync(httpContext, AdmitAsync, NotAdmitted, firstKey) : AdmitAsync();
+        httpContext.Features.Set<KeyCheck>(() => firstKey.IsCancellationRequested ? NotAdmitted(NoKey) : null);
+        return doc?.Waits == true ? AnswerUntilAsync(httpContext, AdmitAsync, () => NotAdmitted(NoKey), firstKey) : AdmitAsync();
 
         Task AdmitAsync() => AnswerAsync(httpContext, doc, Caller.Anyone, AuthorId.None);
     }
