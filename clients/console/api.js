@@ -45,7 +45,7 @@ export class Problem extends Error {
 
     // A proxy may send problem details of its own, which say nothing about the outcome of a write.
     this.type = String(type).startsWith('urn:synod:problem:') ? type : undefined;
-    this.title = title;
+    this.title = this.is('malformed-request') ? 'Check your input' : title;
     this.paths = errors?.map(error => error.path) ?? [];
   }
 

@@ -2,7 +2,10 @@
 // The shell: it shows the page that the address names, under the header. An address is that of the API without /v1.
 
 import { currentAddress, currentPath, replaceAddress, root } from './address.js';
-import { askCaller, canSignOut, hasKey, hasPreviews, isRelayed, path, Problem, server, shareKey, signOut, withQuery } from './api.js';
+import {
+  askCaller, canSignOut, hasKey, hasPreviews, isRelayed, path, pause, poll, Problem, server, shareKey, signOut, withQuery,
+} from './api.js';
+import { noteCaller } from './caller.js';
 import { useCaller } from './deed.js';
 import { resume } from './dialog.js';
 import { failure, h, isAbort, put, toggle } from './dom.js';
@@ -16,6 +19,7 @@ import { search } from './search.js';
 import { comeBack } from './sign-in.js';
 
 const LIST_MILLISECONDS = 60_000;
+const KEY_MILLISECONDS = 10_000;
 const FIRST_LEDGERS = 100;
 const PERMISSIONS = { readsAll: 'read', writes: 'write', administers: 'administer' };
 
@@ -81,6 +85,8 @@ async function show(handed = {}) {
     listed.catch(() => {});
     caller = await askCaller(signal);
     useCaller(caller);
+    noteCaller(caller);
+    watchKey(signal);
     const block = /^\/ledgers\/([^/]+)\/shards\/(\d+)\/blocks\/(\d+)\/votes$/.exec(currentPath())?.slice(1);
     if (currentPath() === '/status') {
       const { status } = await import('./pages/status.js');
@@ -103,6 +109,10 @@ async function show(handed = {}) {
       // The next key may read other ledgers.
       lastList.at = 0;
       const isLocked = error instanceof Problem && (error.status === 401 || (error.status === 403 && hasKey()));
+      if (isLocked) {
+        noteCaller(null);
+      }
+
       draw(header(caller, [], null), isLocked ? door(error, show) : [h('h1', 'Synod'), failure(/** @type {Error} */ (error))]);
     }
   }
@@ -112,6 +122,20 @@ async function show(handed = {}) {
     resume(caller && open);
     if (handed.done) {
       frame.querySelector('main')?.prepend(h('p.note.done', { role: 'status' }, h('b', 'Done: '), handed.done.label));
+    }
+  }
+}
+
+/**
+ * Replaces the page with the sign-in once the service refuses the key, also if the user does nothing.
+ * @param {AbortSignal} signal
+ */
+async function watchKey(signal) {
+  while (hasKey() && !signal.aborted) {
+    const isRefused = await pause(KEY_MILLISECONDS, signal).then(() => poll('/caller', signal))
+      .then(() => false, error => error instanceof Problem && error.status === 401);
+    if (isRefused && !signal.aborted) {
+      await show();
     }
   }
 }
@@ -249,4 +273,5 @@ addEventListener('popstate', () => shown !== currentAddress() && show());
 
 // The icon's relative address would lead elsewhere on the next page.
 document.querySelector('link[rel=icon]')?.setAttribute('href', import.meta.resolve('./icon.svg'));
-comeBack().finally(() => shareKey(show)).then(() => show(), error => draw(header(null, [], null), door(error, show)));
+comeBack(() => draw(header(null, [], null), [h('h1', 'Signing in'), h('p', { 'aria-busy': 'true' }, 'Waiting for the provider …')]))
+  .finally(() => shareKey(show)).then(() => show(), error => draw(header(null, [], null), door(error, show)));

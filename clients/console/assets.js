@@ -2,6 +2,7 @@
 // The assets of a ledger, which a typed amount needs to become minor units.
 
 import { ask, path } from './api.js';
+import { callersMap } from './caller.js';
 
 /** The account that the first undo of an import opens. Its asset is no money. */
 export const UNDO_MARKER = { id: 'undone-imports', asset: 'NONE/0' };
@@ -10,7 +11,7 @@ export const UNDO_MARKER = { id: 'undone-imports', asset: 'NONE/0' };
 export const isMoney = sum => sum.asset !== UNDO_MARKER.asset;
 
 /** @type {Map<string, Promise<string[]>>} */
-const known = new Map();
+const known = callersMap();
 
 /**
  * The answer needs the sums of all accounts, so it is kept for a minute.

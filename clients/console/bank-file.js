@@ -2,12 +2,15 @@
 // The reading of a bank's file, which importing and reconciling share: its preview, its questions and its mapping.
 
 import { isRelayed, path, send } from './api.js';
-import { button, dropZone, field, form, h, save, valuesOf } from './dom.js';
+import { button, dropZone, field, form, h, InputError, save, valuesOf } from './dom.js';
 import { accountField, rows } from './fields.js';
 import { count } from './format.js';
 import { list, slices } from './table.js';
 
 const MOST_BYTES = 16 << 20;
+
+/** @type {WeakMap<File, Blob>} */
+const contents = new WeakMap();
 
 /** @typedef {Pick<Api.ImportPreview, 'mapping' | 'questions'>} Reading */
 /** @typedef {() => URLSearchParams | null} Edited Returns the answers that the settings show; null if the user has not changed them. */
@@ -32,13 +35,23 @@ export const confirmation = ({ summary }) => summary && h('div.note.warning', h(
  */
 export async function previewOf({ ledger, signal }, kind, file, parts) {
   if (file.size > MOST_BYTES) {
-    throw new Error('The console takes a file of at most 16 MiB. Use the CLI for larger files.');
+    throw new InputError('The console takes a file of at most 16 MiB. Use the CLI for larger files.');
   }
 
   const body = new FormData();
   parts.forEach(([name, value]) => body.append(name, value));
-  body.append('file', file);
+  body.append('file', await contentOf(file), file.name);
   return send('POST', path(ledger.name, kind, 'preview'), body, signal);
+}
+
+/**
+ * A file as it was when it was chosen. A browser refuses to read a file again after it has changed on disk.
+ * @param {File} file
+ */
+async function contentOf(file) {
+  const content = contents.get(file) ?? new Blob([await file.arrayBuffer()]);
+  contents.set(file, content);
+  return content;
 }
 
 /**
@@ -63,7 +76,7 @@ export function questions(plan, answers, retry, edited) {
       const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
       const given = value ?? values.get(`${i}.${typed}`);
       if (given === null || (typed < 0 && !values.has(`${i}`))) {
-        throw new Error(`Answer this question: ${withoutOptions(plan.questions[i].text)}`);
+        throw new InputError(`Answer this question: ${withoutOptions(plan.questions[i].text)}`);
       }
 
       if (!all.has(option, given)) {
@@ -124,12 +137,13 @@ export function settings(ledger, plan, answers, retry) {
     edited() {
       const changed = shown().filter((values, i) => String(values) !== before[i]);
       if (changed.length > 1) {
-        throw new Error('You changed the mapping, and also the account, the encoding or the categories, which write a new mapping. '
+        throw new InputError('You changed the mapping, and also the account, the encoding or the categories, which write a new mapping. '
           + 'Choose one: press ‘Read again’ or ‘Read with this mapping’.');
       }
 
       if (changed[0]?.getAll('category').some(category => /^=|=$/.test(category))) {
-        throw new Error('A category needs both a text and an account. Complete or remove it under ‘Account, categories and mapping’.');
+        throw new InputError('A category needs both a text and an account. '
+          + 'Complete or remove it under ‘Account, categories and mapping’.');
       }
 
       return changed[0] ?? null;

@@ -195,7 +195,14 @@ export function save(name, parts) {
  */
 export function dropZone(label, take) {
   /** @param {{target: HTMLInputElement}} event */
-  const onchange = ({ target }) => target.files?.[0] && take(target.files[0]);
+  function onchange({ target }) {
+    const [file] = target.files ?? [];
+
+    // An input that keeps its file reports no change when that file is chosen again.
+    target.value = '';
+    return file && take(file);
+  }
+
   return h('label.drop', label, h('span.button', 'Choose a file'), h('input', { type: 'file', onchange }));
 }
 

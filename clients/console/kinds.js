@@ -18,16 +18,29 @@ const USUAL = [
 ];
 
 /**
- * The prefixes of each kind, as a report's address has them.
- * @param {Api.Balance[]} balances Sums by the first part of the ids.
+ * A group's sums in one asset, as credits less debits.
+ * @typedef {object} GroupSums
+ * @property {string} group The first part of the ids.
+ * @property {bigint} opening The balance before the period.
+ * @property {bigint} change The change in the period.
+ * @property {boolean} isUsed False if it has neither an opening balance nor a posting in the period.
  */
-export function usualKinds(balances) {
-  const kinds = [...Map.groupBy(balances, one => one.group)].map(([group, sums]) => {
+
+/**
+ * The prefixes of each kind, as a report's address has them. Later postings change no kind, so a closed period keeps its figures.
+ * @param {GroupSums[]} all
+ */
+export function usualKinds(all) {
+  const kinds = [...Map.groupBy(all, one => one.group)].map(([group, sums]) => {
     const [, kind, ifDebit = kind] = USUAL.find(([name]) => name.test(group)) ?? [];
-    return { group, kind: sums.every(one => BigInt(one.balance) >= 0n) ? kind : ifDebit };
+
+    // Income and expenses show the period's change, and the balance sheet shows the balance at its end.
+    const amounts = sums.map(({ opening, change }) => kind === 'income' && change !== 0n ? change : opening + change);
+    return { group, kind: amounts.every(one => one >= 0n) ? kind : ifDebit, isUsed: sums.some(one => one.isUsed) };
   });
 
   // The prefix `sales` would take in `sales-tax`.
-  const prefixOf = (/** @type {string} */ group) => kinds.some(other => !other.kind && other.group.startsWith(group)) ? `${group}:` : group;
+  const unassigned = kinds.filter(one => one.isUsed && !one.kind).map(one => one.group);
+  const prefixOf = (/** @type {string} */ group) => unassigned.some(other => other.startsWith(group)) ? `${group}:` : group;
   return new URLSearchParams(KINDS.flatMap(kind => kinds.filter(one => one.kind === kind).map(one => [kind, prefixOf(one.group)])));
 }

@@ -11,7 +11,7 @@ import { list, slices } from './table.js';
 /** @typedef {Api.Reconciliation['openLines'][number]} Line */
 /** @typedef {Api.Reconciliation['openPostings'][number]} Posting */
 /** @typedef {{lines: Line[], postings: Posting[], rule?: string, state?: string}} Group A match, or one open item. */
-/** @typedef {{option: string, value: string}} Choice An option of `synod reconcile`. */
+/** @typedef {{option: string, value: string, feeAccount?: string}} Choice An option of `synod reconcile`, and its difference's account. */
 /** @typedef {'Proposed' | 'Open' | 'Matched'} Tab */
 
 /** @type {Record<string, string>} */
@@ -40,8 +40,8 @@ export const groupsOf = ({ matches, openLines, openPostings }) => ({
 
 /**
  * @param {Page} page
- * @param {{tab: Tab, groups: Group[], asset: string, feeAccount: string | null}} shown
- * @param {(choices: Choice[], feeAccount: string | null) => Promise<void>} choose
+ * @param {{tab: Tab, groups: Group[], asset: string, feeAccount?: string}} shown `feeAccount` is the last one that was typed.
+ * @param {(choices: Choice[]) => Promise<void>} choose
  */
 export function matching({ ledger: { name: ledger }, signal }, { tab, groups, asset, feeAccount }, choose) {
   /** @type {Set<Group>} */
@@ -95,8 +95,23 @@ export function matching({ ledger: { name: ledger }, signal }, { tab, groups, as
       groups.length > 1 && h('label.option', h('input', { type: 'checkbox', onchange: tickAll }), 'Select all'),
       list('table.ticks.pairs', [box, bank, books, rule], slices(groups), { signal, empty: `Nothing is ${tab.toLowerCase()}.` }));
   update();
-  return form('form', values => ticked.size > 0 && choose(pressed, values.get('fee') ?? feeAccount),
+  return form('form', values => ticked.size > 0 && choose(pressed.map(one => withFee(one, values.get('fee')))),
     tables, groups.length > 0 && h('div.chosen', sums, buttons));
+}
+
+/** @type {(choice: Choice, feeAccount: string | null) => Choice} */
+const withFee = (choice, feeAccount) => feeAccount && choice.option !== 'unmatch' ? { ...choice, feeAccount } : choice;
+
+/**
+ * The parts of a preview's form for some choices. Each difference keeps the account that was typed for it.
+ * @param {Choice[]} choices
+ */
+export function partsOf(choices) {
+  const options = [...Map.groupBy(choices, one => one.option)].flatMap(([option, all]) =>
+    option === 'match' ? all.map(one => [option, one.value]) : [[option, all.map(one => one.value).join()]]);
+  const fees = [...Map.groupBy(choices.filter(one => one.feeAccount), one => one.feeAccount)]
+    .map(([account, all]) => ['fee-account', `${all.map(one => one.value.split('=')[0]).join()}=${account}`]);
+  return [...options, ...fees];
 }
 
 /** @param {Group[]} groups */

@@ -1,7 +1,8 @@
 // @ts-check
 // The figures of `synod report` (docs/guides/month-end.md): a period's result, and the balance sheet at its end. A test compares the two.
 
-import { KINDS } from './kinds.js';
+import { InputError } from './dom.js';
+import { KINDS, usualKinds } from './kinds.js';
 import { allTransactions } from './lookup.js';
 import { movesOf, netDebits, sum } from './payment.js';
 import { sumsOf } from './trial.js';
@@ -15,6 +16,23 @@ const MOST_IDS = 100;
 /** @typedef {{group: string, amount: bigint}} Line */
 
 /**
+ * The prefixes of each kind by the accounts' names, and by their sums in a period without its year-end entries.
+ * @param {Page} page
+ * @param {Query} dates
+ */
+export async function readUsualKinds(page, dates) {
+  const [{ balances }, entries] = await Promise.all([sumsOf(page, dates, [1]), yearEndEntries(page.ledger.name, dates)]);
+  const yearEnd = Map.groupBy(netDebits(entries.flatMap(movesOf)), ({ account, asset }) => `${asset} ${account.split(':')[0]}`);
+  return usualKinds(balances.map(one => ({
+    group: one.group, opening: BigInt(one.opening ?? 0), isUsed: isUsed(one),
+    change: sum([one.balance, ...yearEnd.get(`${one.asset} ${one.group}`)?.map(({ net }) => net) ?? []]),
+  })));
+}
+
+/** @param {Api.Balance} sums */
+const isUsed = ({ opening, debits, credits }) => [opening ?? '0', debits, credits].some(BigInt);
+
+/**
  * A report for each asset.
  * @param {Page} page
  * @param {Query} dates
@@ -24,7 +42,7 @@ export async function readReports(page, dates, chart) {
   const under = KINDS.flatMap(kind => chart.getAll(kind));
   const twice = under.find((prefix, i) => under.indexOf(prefix) < i);
   if (twice !== undefined) {
-    throw new Error(`The prefix ‘${twice}’ appears twice. Assign it to one section.`);
+    throw new InputError(`The prefix ‘${twice}’ appears twice. Assign it to one section.`);
   }
 
   // A year-end entry that is posted between the two lists may or may not be in the sums.
@@ -41,8 +59,7 @@ export async function readReports(page, dates, chart) {
     unused: under.filter(prefix => !balances.some(one => one.group === prefix)),
     reports: [...Map.groupBy(balances, one => one.asset)].map(([asset, groups]) => ({
       asset,
-      unassigned: groups.filter(one => !under.includes(one.group) && [one.opening ?? '0', one.debits, one.credits].some(BigInt))
-        .map(one => one.group),
+      unassigned: groups.filter(one => !under.includes(one.group) && isUsed(one)).map(one => one.group),
       yearEnd: entries.filter(one => one.assets?.includes(asset)).map(one => one.id).reverse(),
       ...sectionsOf(chart, under, groups.map(({ group, opening, balance }) => ({
         group, opening: BigInt(opening ?? 0), change: sum([balance, ...yearEnd.get(`${asset} ${group}`)?.map(one => one.net) ?? []]),

@@ -4,6 +4,7 @@
 import { currentAddress, replaceAddress, root } from './address.js';
 import { server, useKey } from './api.js';
 
+const ANSWER_SECONDS = 20;
 const BEGUN = `synod-sign-in ${server}`;
 const redirect = `${location.origin}${root}/`;
 
@@ -27,8 +28,11 @@ export async function signIn({ authorization_servers: [issuer], console_client_i
   location.assign(address);
 }
 
-/** Gets the token if the provider has just sent the browser back. The code leaves the address before anything else happens. */
-export async function comeBack() {
+/**
+ * Gets the token if the provider has just sent the browser back. The code leaves the address before anything else happens.
+ * @param {() => void} onWait Called before the provider is asked.
+ */
+export async function comeBack(onWait) {
   const sent = new URLSearchParams(location.search);
   if (!sent.has('state') && !sent.has('code')) {
     return;
@@ -49,6 +53,7 @@ export async function comeBack() {
   const body = new URLSearchParams({
     grant_type: 'authorization_code', client_id: begun.client, redirect_uri: redirect, code, code_verifier: begun.verifier,
   });
+  onWait();
   useKey((await read(begun.tokens, { method: 'POST', body })).access_token);
 }
 
@@ -57,10 +62,13 @@ export async function comeBack() {
  * @param {RequestInit} [options]
  */
 async function read(address, options) {
-  const answer = await fetch(address, options).catch(() => {
-    throw new Error(`${address} cannot be reached. It must be on the issuer’s host, and allow CORS requests from ${location.origin}.`);
+  const signal = AbortSignal.timeout(ANSWER_SECONDS * 1000);
+  const late = new Error(`${address} did not respond within ${ANSWER_SECONDS} seconds. Sign in again.`);
+  const answer = await fetch(address, { ...options, signal }).catch(() => {
+    throw signal.aborted ? late
+      : new Error(`${address} cannot be reached. It must be on the issuer’s host, and allow CORS requests from ${location.origin}.`);
   });
-  const body = await answer.json().catch(() => ({}));
+  const body = await answer.json().catch(() => signal.aborted ? Promise.reject(late) : {});
   if (!answer.ok) {
     throw new Error(body.error_description ?? body.error ?? `The provider responded with status ${answer.status}.`);
   }

@@ -7,6 +7,7 @@ import { hex, readKeys } from '../verify/proof.js';
 import { splitKeys } from '../verify/text.js';
 import { continues, ProofError, verifyCheckpoint } from '../verify/verify.js';
 import { askText, path, Problem, server, withQuery } from './api.js';
+import { InputError } from './dom.js';
 import { count, counted, moment } from './format.js';
 
 /** @import { Options, Tree } from '../verify/types.js' */
@@ -93,10 +94,10 @@ export const policyOf = ledger => localStorage.getItem(POLICIES + ledger) ?? und
  */
 export async function requirePolicy(ledger, text) {
   const { origins } = await Policy.read(text).catch(error => {
-    throw new Error(sentence(error));
+    throw new InputError(sentence(error));
   });
   if (![...origins].some(origin => origin.split('/').at(-2) === ledger)) {
-    throw new Error(`This policy has no ‘log’ line for the ledger ‘${ledger}’.`);
+    throw new InputError(`This policy has no ‘log’ line for the ledger ‘${ledger}’.`);
   }
 
   localStorage.setItem(POLICIES + ledger, text);
@@ -252,10 +253,10 @@ async function checkpointOf(ledger, shard, keys, query) {
  */
 async function checkKeys(ledger, text) {
   const keys = await readKeys([text]).catch(error => {
-    throw new Error(`These are not valid verifier keys: ${error.message}`);
+    throw new InputError(`These are not valid verifier keys: ${error.message}`);
   });
   if (keys.length === 0 || keys.some(key => key.name.split('/').at(-2) !== ledger)) {
-    throw new Error(`These are not the keys of the ledger ‘${ledger}’.`);
+    throw new InputError(`These are not the keys of the ledger ‘${ledger}’.`);
   }
 }
 

@@ -49,7 +49,7 @@ export const editName = (ledger, { id, metadata, revision }) => ({
 export async function newAccount(ledger) {
   const [chart, assets] = await Promise.all([ask(path(ledger, 'chart')), assetsOf(ledger)]);
   const own = [
-    field('Currency and decimals, such as EUR/2', { name: 'asset', value: assets[0], required: true, pattern: '.+/\\d{1,2}' }),
+    field('Currency and decimals, such as EUR/2', { name: 'asset', value: assets[0], required: true }),
     choice('Normal side', 'normalSide', SIDES, null),
     field('Overdraft (an amount, or ‘unlimited’)', { name: 'overdraft', value: '0' }),
   ];
@@ -73,13 +73,14 @@ export async function newAccount(ledger) {
       field('Name', { name: 'name' }), terms,
     ],
     async review(values) {
-      const { id, name, asset, normalSide, overdraft = '0' } = Object.fromEntries(values);
+      const { id, name, asset = '', normalSide, overdraft = '0' } = Object.fromEntries(values);
       if ((await accountsOf(ledger, [id])).has(id)) {
         throw new InputError(`Account ‘${id}’ already exists. Choose another id.`);
       }
 
-      const given = fromChart(id)
-        ?? { asset, normalSide, overdraft: overdraft === 'unlimited' ? overdraft : String(readMoney(overdraft, asset)) };
+      const given = fromChart(id) ?? {
+        asset: readAsset(asset, assets), normalSide, overdraft: overdraft === 'unlimited' ? overdraft : String(readMoney(overdraft, asset)),
+      };
       const write = batch(ledger, [{ open: { id, ...given, metadata: { name } } }]);
       await preview(write);
       return {
@@ -92,6 +93,20 @@ export async function newAccount(ledger) {
       };
     },
   };
+}
+
+/**
+ * @param {string} text
+ * @param {string[]} known The ledger's assets.
+ */
+function readAsset(text, known) {
+  if (/^.+\/\d{1,2}$/.test(text)) {
+    return text;
+  }
+
+  const meant = known.find(one => one.startsWith(`${text.toUpperCase()}/`));
+  throw new InputError(`‘${text}’ has no number of decimal places. `
+    + (meant ? `Did you mean ${meant}?` : 'Add it after a slash, as in EUR/2, JPY/0 or BTC/8.'));
 }
 
 /**

@@ -2,7 +2,7 @@
 // The page of a service that wants a key, a token or an application's login.
 
 import { askProvider, hasKey, hasLogin, Problem, server, signInToApplication, useKey } from '../api.js';
-import { failure, field, form, h, later } from '../dom.js';
+import { failure, field, form, h, InputError, later } from '../dom.js';
 import { signIn } from '../sign-in.js';
 import { canVerify } from '../trust.js';
 
@@ -15,7 +15,7 @@ export function door(why, retry) {
   const paste = values => {
     const key = values.get('key') ?? '';
     if (!/^[!-~]+$/.test(key)) {
-      throw new Error('Check the key: it can have only ASCII characters, and no spaces.');
+      throw new InputError('Check the key: it can have only ASCII characters, and no spaces.');
     }
 
     useKey(key);

@@ -4,8 +4,10 @@
 import { ask, withQuery } from '../api.js';
 import { saveItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
-import { fact, field, form, h, titled } from '../dom.js';
+import { fact, field, form, h, InputError, titled } from '../dom.js';
 import { count, date, momentAt, time } from '../format.js';
+import { findLedger, isDeleted } from '../listing.js';
+import { faultOf, ledgerOf } from '../rights.js';
 import { list } from '../table.js';
 
 const COLUMNS = /** @type {const} */ (['name', 'may', 'createdAt', 'author', 'createdBy', 'createdByName', 'rate', 'expiresAt']);
@@ -69,7 +71,7 @@ const addressOf = name => `/keys/${encodeURIComponent(name)}`;
 const newKey = () => ({
   title: 'New key',
   fields: [
-    field('Name', { name: 'name', required: true, pattern: '.*\\w.*', autocapitalize: 'none' }),
+    field('Name (lowercase letters, digits and hyphens)', { name: 'name', required: true, autocapitalize: 'none' }),
     field('Permissions, separated by spaces', { name: 'may', value: 'read', required: true, autocapitalize: 'none' }),
     h('p.quiet', h('code', 'read'), ', ', h('code', 'manage'), ', ', h('code', 'write'), ' or ', h('code', 'administer'),
       ' for all ledgers; ',
@@ -81,31 +83,80 @@ const newKey = () => ({
     const [name, may] = [values.get('name') ?? '', values.get('may')?.match(/[^\s,]+/g) ?? []];
     const rate = values.has('rate') ? Number(values.get('rate')) : undefined;
     const expiresAt = values.has('expires') ? momentAt(values.get('expires') ?? '') : undefined;
+    check(name, may);
     if ((await read({ search: name })).items.some(key => key.name === name)) {
-      throw new Error(`Key ‘${name}’ already exists. Choose another name.`);
+      throw new InputError(`Key ‘${name}’ already exists. Choose another name.`);
     }
 
     return {
       label: `Create the key ${name}`, hasSecret: true, to: withQuery('/keys', { search: name }),
       writes: [{ method: 'PUT', address: addressOf(name), body: { may, rate, expiresAt } }],
-      shown: h('dl.facts', fact('Name', name), fact('Permissions', may.join(', ')), fact('Rate limit', rateOf(rate)),
-        fact('Expires', expiryOf(expiresAt))),
+      shown: [
+        (await missingLedgers(may)).map(ledger => h('div.note.warning', h('strong', `There is no ledger ‘${ledger}’`),
+          h('p', 'Check its spelling. The permission applies only if a ledger of that name is created.'))),
+        h('dl.facts', fact('Name', name), fact('Permissions', may.join(', ')), fact('Rate limit', rateOf(rate)),
+          fact('Expires', expiryOf(expiresAt))),
+      ],
     };
   },
 });
+
+/**
+ * @param {string} name
+ * @param {string[]} may
+ */
+function check(name, may) {
+  const fault = !/^[a-z0-9-]{1,63}$/.test(name) ? `‘${name}’ is not a valid name. Use 1 to 63 lowercase letters, digits and hyphens.`
+    : may.length === 0 ? 'Give the key a permission, such as read.'
+    : may.map(faultOf).find(Boolean);
+  if (fault) {
+    throw new InputError(fault);
+  }
+}
+
+/** @param {string[]} may */
+async function missingLedgers(may) {
+  const names = [...new Set(may.flatMap(text => ledgerOf(text) ?? []))];
+  const found = await Promise.all(names.map(name => findLedger(name)));
+  return names.filter((_, i) => !found[i] || isDeleted(found[i]));
+}
+
+/** @param {Api.Key} key */
+const administers = ({ may, expiresAt }) => may.includes('administer') && !(expiresAt && Date.parse(expiresAt) <= Date.now());
+
+/** @param {Api.Key} key */
+async function isLastAdministrator(key) {
+  if (!administers(key)) {
+    return false;
+  }
+
+  /** @type {string | null} */
+  let after = null;
+  do {
+    const { items, next } = await read({ after, limit: 1000 });
+    if (items.some(other => other.name !== key.name && administers(other))) {
+      return false;
+    }
+
+    after = next;
+  } while (after !== null);
+  return true;
+}
 
 /**
  * @param {Api.Key} key
  * @param {boolean} isOwn
  * @returns {Action}
  */
-const revoke = ({ name, may }, isOwn) => ({
-  title: `Revoke the key ${name}`,
-  review: () => ({
-    label: `Revoke ${name}`, isGrave: true, writes: [{ method: 'DELETE', address: addressOf(name), doneIf: isOwn ? 401 : 404 }],
+const revoke = (key, isOwn) => ({
+  title: `Revoke the key ${key.name}`,
+  review: async () => ({
+    label: `Revoke ${key.name}`, isGrave: true, writes: [{ method: 'DELETE', address: addressOf(key.name), doneIf: isOwn ? 401 : 404 }],
     shown: [
+      await isLastAdministrator(key) && h('div.note.warning', h('strong', 'This is the last administrator key'),
+        h('p', 'Create another one first. Otherwise a new key needs access to the service’s store, or an administrator’s login.')),
       h('p', 'The service refuses this key from now on. ', isOwn && h('strong', 'It is your own key: you will be signed out.')),
-      beforeAndAfter([['Permissions', may.join(', '), 'none']]),
+      beforeAndAfter([['Permissions', key.may.join(', '), 'none']]),
     ],
   }),
 });

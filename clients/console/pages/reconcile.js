@@ -1,24 +1,20 @@
 // @ts-check
 // A bank's file beside the books. Each choice asks for a new preview, which shows the state as if it were saved.
 
-import { COUNTING, passing } from '../actions/past-limits.js';
-import { batch, preview, transfers, unlessApart } from '../actions/preview.js';
-import { path } from '../api.js';
+import { basisOf, saving } from '../actions/reconciliation.js';
+import { Problem } from '../api.js';
 import { bankFileZone, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
+import { callersMap } from '../caller.js';
 import { downloadingItems } from '../csv.js';
 import { action } from '../dialog.js';
-import { button, fact, field, form, h, later, put, valuesOf } from '../dom.js';
+import { button, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { amount, count, counted, figure, period, readMoney, typed } from '../format.js';
-import { transactionsOf } from '../lookup.js';
-import { groupsOf, matching, merged } from '../matching.js';
+import { groupsOf, matching, merged, partsOf } from '../matching.js';
 import { table } from '../table.js';
-
-const MOST_PREVIEWED = 1_000;
 
 /** @import { Choice, Tab } from '../matching.js' */
 /** @typedef {{file: File, answers: URLSearchParams, options: Record<string, string>, choices: Choice[], tab?: Tab}} Work */
 /** @typedef {NonNullable<Api.Reconciliation['statement']>} Statement */
-/** @typedef {Omit<Write, 'body'> & {body: any}} Proposed A request that the service proposes. */
 /** @typedef {(changed: Partial<Work>) => Promise<void>} Change */
 
 /**
@@ -27,13 +23,14 @@ const MOST_PREVIEWED = 1_000;
  * @property {import('../bank-file.js').Edited} answers
  * @property {() => Work['options']} options Returns the work's own object if nothing was changed.
  * @property {(answers: URLSearchParams) => Promise<Api.Reconciliation>} retry Reads the file again, and replaces the page.
+ * @property {(shown: Api.Reconciliation) => Promise<true>} requireCurrent
  */
 
 /**
  * The work in each ledger. It stays while the user looks at other pages.
  * @type {Map<string, Work>}
  */
-const works = new Map();
+const works = callersMap();
 
 addEventListener('beforeunload', event => [...works.values()].some(work => work.choices.length > 0) && event.preventDefault());
 
@@ -51,6 +48,7 @@ export function reconcile(page) {
     const fields = {
       answers: () => null,
       options: () => work.options,
+      requireCurrent,
 
       // The choices stay, unless they were refused or are of another account.
       async retry(answers) {
@@ -68,10 +66,31 @@ export function reconcile(page) {
     };
     put(result, h('h2', h('bdi', work.file.name)),
       later(asked.then(first => first.statement ? desk(page, work, first, fields)
-        : questions(first, work.answers, fields.retry, () => fields.answers())), 'Reading the file …'),
+        : questions(first, work.answers, fields.retry, () => fields.answers())),
+      'Reading the file …', error => refused(work, error)),
       later(asked.catch(() => null).then(setting), ''));
     return asked;
   }
+
+  /**
+   * Reads the file against the books again. If a save would now differ, it replaces the page and rejects.
+   * @type {Fields['requireCurrent']}
+   */
+  async function requireCurrent(shown) {
+    const work = /** @type {Work} */ (works.get(ledger));
+    const now = await read(page, work).catch(error => isRefusal(error) ? null : Promise.reject(error));
+    if (now && basisOf(now) === basisOf(shown)) {
+      return true;
+    }
+
+    start(work);
+    throw Object.assign(new Error('Nothing was saved. Close this dialog, and check the page, which now shows the present state.'),
+      { title: 'The books have changed' });
+  }
+
+  /** @type {(work: Work, error: Error) => Child} Without the choices, the file may be readable. */
+  const refused = (work, error) => [failure(error), work.choices.length > 0
+    && h('p.actions', button('Discard my choices', () => start({ ...work, choices: [] })))];
 
   const take = (/** @type {File} */ file, answers = new URLSearchParams()) => start({ file, answers, options: {}, choices: [] });
   const earlier = works.get(ledger);
@@ -84,16 +103,16 @@ export function reconcile(page) {
   return [h('h1', 'Reconcile'), bankFileZone(take), result];
 }
 
+/** @param {unknown} error */
+const isRefusal = error => error instanceof Problem && error.is('malformed-request');
+
 /**
  * @param {Page} page
  * @param {Work} work
  * @returns {Promise<Api.Reconciliation>}
  */
-function read(page, { file, answers, options, choices }) {
-  const parts = [...Map.groupBy(choices, one => one.option)].flatMap(([option, all]) =>
-    option === 'match' ? all.map(one => [option, one.value]) : [[option, all.map(one => one.value).join()]]);
-  return previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...parts]);
-}
+const read = (page, { file, answers, options, choices }) =>
+  previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...partsOf(choices)]);
 
 /**
  * The statement and the tabs. A change that the service refuses leaves both as they are.
@@ -109,11 +128,15 @@ function desk(page, work, result, fields) {
 
   /** @type {Change} */
   async function change(given) {
-    const changed = { ...given, options: { ...options.read(), ...given.options } };
+    const changed = { ...given, options: options.read() };
     const focused = /** @type {HTMLElement | null} */ (document.activeElement);
     [place.inert, place.ariaBusy] = [true, 'true'];
     try {
       result = await read(page, { ...work, ...changed });
+    } catch (error) {
+      // The refusal may ask for a field that is folded away.
+      options.element.toggleAttribute('open', options.element.hasAttribute('open') || isRefusal(error));
+      throw error;
     } finally {
       [place.inert, place.ariaBusy] = [false, null];
       focused?.focus();
@@ -131,7 +154,9 @@ function desk(page, work, result, fields) {
       await change({});
     }
 
-    return saving(page.ledger.name, answers ? await fields.retry(answers) : result, ticked);
+    const shown = answers ? await fields.retry(answers) : result;
+    return saving(page.ledger.name, shown,
+      { summary: shown.statement && bridge(shown.statement), ticked, requireCurrent: () => fields.requireCurrent(shown) });
   }
 
   /** @type {(wanted?: Tab) => HTMLElement} Returns the button of the shown tab. */
@@ -142,15 +167,14 @@ function desk(page, work, result, fields) {
     const tabs = names.map(name => h('button',
       { type: 'button', 'aria-pressed': String(name === tab), onclick: () => draw(name).focus() },
       name, h('span.tag', count(groups[name].length))));
+    const feeAccount = work.choices.findLast(one => one.feeAccount)?.feeAccount;
     put(place, warning(result.warning),
       result.refusedLines.length > 0 && [h('h2', 'Lines that cannot be read'), refusals(result.refusedLines, page.signal)],
       h('div.columns.halves', bridge(statement), h('div', outcome(result, statement), tools(page, work, result, change, review))),
       options.element,
       h('div.tabs', tabs),
-      matching(page, { tab, groups: groups[tab], asset: statement.asset, feeAccount: work.options['fee-account'] ?? null },
-        (choices, fee) => change({
-          choices: withChoices(work.choices, choices), options: fee && fee !== work.options['fee-account'] ? { 'fee-account': fee } : {},
-        })),
+      matching(page, { tab, groups: groups[tab], asset: statement.asset, feeAccount },
+        choices => change({ choices: withChoices(work.choices, choices) })),
       printed);
     return tabs[names.indexOf(tab)];
   }
@@ -232,7 +256,7 @@ function optionsOf({ options }, result, change) {
     input('Closing balance', 'closing-balance', { value: options['closing-balance'] && bank && typed(bank, asset), size: 12 }),
     input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
     input('Max. days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
-    input('Date for closed months', 'effective', { type: 'date' }), input('Account for fees', 'fee-account', { size: 12 }),
+    input('Date for closed months', 'effective', { type: 'date' }),
     h('button', 'Apply'));
   const before = String(valuesOf(inputs));
   return {
@@ -263,80 +287,3 @@ const openItems = result => Object.entries(unmatched(result)).map(([kind, items]
     ['Description', '', one => one.text], ['Amount', 'number', one => figure(one.amount, result.statement?.asset ?? '')],
   ], [...items].sort((a, b) => a.date.localeCompare(b.date))),
 ]);
-
-/**
- * @param {string} ledger
- * @param {Api.Reconciliation} result
- * @param {number} ticked How many items are selected, without a choice.
- * @returns {Action}
- */
-function saving(ledger, result, ticked) {
-  const { statement } = result;
-  if (!statement || result.writes.length === 0) {
-    throw new Error(statement ? 'With your changes, there is nothing to save.' : 'Answer the questions on the page first.');
-  }
-
-  const writes = result.writes.map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
-  if (writes.some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
-    throw new Error('The service proposed a change outside this ledger. Nothing was saved.');
-  }
-
-  const [opened, booked, reversed] = ['/accounts', '/transactions', '/reverse']
-    .map(ending => writes.filter(one => one.method === 'POST' && one.address.endsWith(ending)));
-  const counts = {
-    'Metadata updates': writes.filter(one => one.method === 'PATCH'), 'Lines and fees to book': booked, 'Bookings to reverse': reversed,
-    'Accounts to open': opened,
-  };
-  return {
-    title: `Save the reconciliation of ${statement.account}`,
-    async review() {
-      const { flag, note } = await passingOf(ledger, booked, reversed);
-      /** @type {(write: Proposed) => Proposed} */
-      const flagged = write => booked.includes(write) || reversed.includes(write) ? { ...write, body: { ...write.body, ...flag } } : write;
-      const items = [...opened.map(one => ({ open: one.body })), ...itemsOf(booked.map(flagged), reversed.map(flagged))];
-      if (items.length > 0) {
-        await preview(batch(ledger, items.slice(0, MOST_PREVIEWED))).catch(unlessApart);
-      }
-
-      return {
-        label: `Save ${counted(writes.length, 'change')}`, writes: writes.map(flagged),
-        inPart: 'Only some changes were saved. Save again to finish.',
-        shown: [
-          ticked > 0 && warning(`This does not save your selection of ${counted(ticked, 'item')}. Cancel, and press its button first.`),
-          note,
-          bridge(statement),
-          h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),
-          booked.length > 0 && transfers(booked.flatMap(one => one.body.transfers).map(one => ({ ...one, asset: statement.asset }))),
-        ],
-      };
-    },
-  };
-}
-
-/** @param {Proposed} reversal */
-const originalOf = ({ address }) => decodeURIComponent(address.split('/').at(-2) ?? '');
-
-/** @type {(booked: Proposed[], reversed: Proposed[]) => Record<string, object>[]} */
-const itemsOf = (booked, reversed) => [
-  ...reversed.map(one => ({ reverse: { ...one.body, transaction: originalOf(one) } })),
-  ...booked.map(one => ({ submit: one.body })),
-];
-
-/**
- * The bank's lines pass debit limits, as those of an import do.
- * @param {string} ledger
- * @param {Proposed[]} booked
- * @param {Proposed[]} reversed
- */
-async function passingOf(ledger, booked, reversed) {
-  if (booked.length + reversed.length === 0) {
-    return COUNTING;
-  }
-
-  const originals = await transactionsOf(ledger, reversed.map(originalOf));
-  const debited = [
-    ...booked.flatMap(one => one.body.transfers).map(one => one.debit),
-    ...[...originals.values()].flatMap(one => one.transfers).map(one => one.credit),
-  ];
-  return passing(ledger, debited);
-}

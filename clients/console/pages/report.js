@@ -6,13 +6,13 @@ import { ask, path, server, withQuery } from '../api.js';
 import { closingProof, isClosed, monthOf } from '../closed.js';
 import { downloading } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
-import { button, field, folded, form, h, later, put, titled } from '../dom.js';
+import { button, field, folded, form, h, InputError, later, put, titled } from '../dom.js';
 import { accountField } from '../fields.js';
 import { count, date, figure, monthAfter, period, today, unit } from '../format.js';
-import { KINDS, usualKinds } from '../kinds.js';
+import { KINDS } from '../kinds.js';
 import { datesOf, datesText, toAccounts, toTransaction } from '../links.js';
 import { periodPicker, pickedPeriod } from '../periods.js';
-import { readReports, totalOf } from '../result.js';
+import { readReports, readUsualKinds, totalOf } from '../result.js';
 import { sumsOf, trial } from '../trial.js';
 
 const EXAMPLES = ['sales:', 'costs:', 'bank cash', 'customers:', 'capital'];
@@ -24,7 +24,7 @@ export function report(page) {
   const remembered = !hasKinds(page.query) && JSON.parse(localStorage.getItem(memoryOf(ledger)) ?? '{}');
   if (remembered) {
     const asked = page.query.size === 0 ? { period: monthAfter(today(), -1) } : datesOf(page.query);
-    replaceAddress(withQuery(path(ledger, 'report'), { ...asked, ...remembered }));
+    replaceAddress(addressOf(ledger, asked, remembered));
   }
 
   const query = new URLSearchParams(location.search);
@@ -39,6 +39,15 @@ export function report(page) {
   ];
 }
 
+/**
+ * An address without a query shows the last month, so that of all dates has a parameter of its own.
+ * @param {string} ledger
+ * @param {ReturnType<typeof datesOf>} dates
+ * @param {Query} kinds
+ */
+const addressOf = (ledger, dates, kinds) =>
+  withQuery(path(ledger, 'report'), { ...datesText(dates) ? dates : { dates: 'all' }, ...kinds });
+
 /** @param {string} ledger */
 const memoryOf = ledger => `synod-report ${server} ${ledger}`;
 
@@ -52,15 +61,14 @@ const hasKinds = query => KINDS.some(kind => query.has(kind));
  */
 async function figures(page, query) {
   const [ledger, dates, isUsual] = [page.ledger.name, datesOf(query), !hasKinds(query)];
-  const chart = isUsual ? usualKinds((await sumsOf(page, {}, [1])).balances) : query;
+  const chart = isUsual ? await readUsualKinds(page, dates) : query;
 
   /** @param {URLSearchParams} values Unchanged usual names are not kept, so that later accounts are recognized too. */
   const show = values => {
-    const picked = pickedPeriod(values);
-    const isOwn = !isUsual || !datesText(picked) || KINDS.some(kind => (values.get(kind) ?? '') !== chart.getAll(kind).join(' '));
+    const isOwn = !isUsual || KINDS.some(kind => (values.get(kind) ?? '') !== chart.getAll(kind).join(' '));
     const own = isOwn ? Object.fromEntries(KINDS.map(kind => [kind, values.get(kind)?.match(/[^\s,]+/g)])) : {};
     localStorage.setItem(memoryOf(ledger), JSON.stringify(own));
-    return page.open(withQuery(path(ledger, 'report'), { ...picked, ...own }));
+    return page.open(addressOf(ledger, pickedPeriod(values), own));
   };
   return [
     folded(form('form.filter.full', show, periodPicker(dates),
@@ -148,7 +156,7 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
   ],
   review(values) {
     if (values.get('month') !== month) {
-      throw new Error(`Type ${month} exactly to confirm.`);
+      throw new InputError(`Type ${month} exactly to confirm.`);
     }
 
     const before = `${monthAfter(month)}-01`;

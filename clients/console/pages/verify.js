@@ -107,8 +107,8 @@ async function check({ name: ledger, timeZone }, file) {
       throw new ProofError('the file is too large. A proof has at most 16 MiB.');
     }
 
-    // An editor or a mail program may have added a byte order mark, or carriage returns.
-    const text = (await file.text()).replaceAll('\r\n', '\n');
+    // An editor or a mail program may have added a byte order mark, or changed the line ends and the last newline.
+    const text = `${(await file.text()).replaceAll('\r\n', '\n').trimEnd()}\n`;
     const first = await verifyReceipt(splitParts(text)[0], [keys.text]).catch(() => null);
     const isStatement = first?.subject.entry.kind === Kind.balanceStated || first?.subject.entry.kind === Kind.accountOpened;
     const options = { policy: policyOf(ledger) };

@@ -1,15 +1,16 @@
 // @ts-check
 // A ledger's webhooks, and the events that they have refused.
 
-import { ask, path } from '../api.js';
+import { ask, path, pause, poll } from '../api.js';
 import { downloadingItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
-import { fact, field, h, later, titled } from '../dom.js';
+import { fact, failure, field, h, InputError, isAbort, later, put, titled, update } from '../dom.js';
 import { checkbox } from '../fields.js';
 import { counted, time } from '../format.js';
 import { toAccount, toTransaction } from '../links.js';
 import { table } from '../table.js';
 
+const REFRESH_MILLISECONDS = 2_000;
 const KINDS = [
   'posted', 'reserved', 'pending-posted', 'pending-voided', 'pending-expired', 'account-opened', 'metadata-changed', 'limit-warning',
 ];
@@ -18,13 +19,43 @@ const OF_ACCOUNTS = ['synod.account-opened', 'synod.limit-warning'];
 /** @param {Page} page */
 export const webhooks = page => [
   titled('Webhooks', action(page, 'New webhook', () => newWebhook(page.ledger.name), 'button.primary')),
-  later(read(page.ledger.name).then(all => all.length === 0
-    ? h('p.quiet', 'There are no webhooks. A webhook posts the ledger’s events to your URL.')
-    : [all.map(one => webhook(page, one)), downloadingItems('webhooks', ['id', 'url', 'prefix', 'kinds', 'status', 'problem'], all)])),
+  later(read(page.ledger.name).then(all => {
+    const [notice, place] = [h('div'), h('div', cards(page, all))];
+    refresh(page, all, notice, place);
+    return [notice, place];
+  })),
 ];
 
-/** @type {(ledger: string) => Promise<Api.Webhook[]>} */
-const read = async ledger => (await ask(path(ledger, 'webhooks'))).webhooks;
+/** @type {(ledger: string, signal?: AbortSignal, get?: typeof ask) => Promise<Api.Webhook[]>} */
+const read = async (ledger, signal, get = ask) => (await get(path(ledger, 'webhooks'), signal)).webhooks;
+
+/**
+ * Draws the webhooks again whenever their state changes, until the page is left.
+ * @param {Page} page
+ * @param {Api.Webhook[]} shown
+ * @param {HTMLElement} notice
+ * @param {HTMLElement} place
+ */
+async function refresh(page, shown, notice, place) {
+  while (!page.signal.aborted) {
+    try {
+      await pause(REFRESH_MILLISECONDS, page.signal);
+      const now = await read(page.ledger.name, page.signal, poll);
+      put(notice);
+      if (JSON.stringify(now) !== JSON.stringify(shown)) {
+        shown = now;
+        put(place, cards(page, now));
+      }
+    } catch (error) {
+      update(notice, !isAbort(error) && failure(/** @type {Error} */ (error), 'The status below may be out of date'));
+    }
+  }
+}
+
+/** @type {(page: Page, all: Api.Webhook[]) => Child} */
+const cards = (page, all) => all.length === 0
+  ? h('p.quiet', 'There are no webhooks. A webhook posts the ledger’s events to your URL.')
+  : [all.map(one => webhook(page, one)), downloadingItems('webhooks', ['id', 'url', 'prefix', 'kinds', 'status', 'problem'], all)];
 
 /**
  * @param {Page} page
@@ -33,15 +64,21 @@ const read = async ledger => (await ask(path(ledger, 'webhooks'))).webhooks;
 function webhook(page, shown) {
   const { id, status, failingSince, problem, failed } = shown;
   const address = path(page.ledger.name, 'webhooks', id);
+  const replay = { method: 'POST', address: `${address}/replay`, body: {} };
+
+  // A dead webhook becomes active before its receiver has responded.
+  const isResumed = page.done?.writes[0].address === replay.address;
   return h('section.card', { 'aria-label': id },
     h('div.heading', h('h2', id), h('div.actions',
-      status !== 'active' && action(page, 'Resume', () => request(`Resume ${id}`,
-        { method: 'POST', address: `${address}/replay`, body: {} }, 'Delivery resumes where it stopped.', status, 'active')),
+      status !== 'active' && action(page, 'Resume', () => request(`Resume ${id}`, replay,
+        'Delivery resumes where it stopped. The webhook is failing for as long as its receiver accepts no event.', status, 'trying again')),
       action(page, 'Delete', () => request(`Delete ${id}`, { method: 'DELETE', address, doneIf: 404 },
         'The webhook receives no more events, not even queued ones.', status, 'deleted')))),
-    h('dl.facts', fact('Status', h(status === 'active' ? 'span.good' : 'span.bad', status)), settings(shown),
-      failingSince && fact('Failing since', time(failingSince)), problem && fact('Reason', problem)),
-    failed > 0 && later(ask(`${address}/failed`, page.signal).then(answer => failures(page, `${address}/failed`, answer.events))));
+    h('dl.facts',
+      fact('Status', status !== 'active' ? h('span.bad', status)
+        : isResumed ? 'resumed, with no new failure so far' : h('span.good', status)),
+      settings(shown), failingSince && fact('Failing since', time(failingSince)), problem && fact('Reason', problem)),
+    failed > 0 && later(poll(`${address}/failed`, page.signal).then(answer => failures(page, `${address}/failed`, answer.events))));
 }
 
 /** @param {Pick<Api.Webhook, 'url' | 'prefix' | 'receipts' | 'balances'> & {kinds: string[]}} webhook */
@@ -96,7 +133,7 @@ const newWebhook = ledger => ({
   async review(values) {
     const { id, url, prefix = '' } = Object.fromEntries(values);
     if ((await read(ledger)).some(one => one.id === id)) {
-      throw new Error(`Webhook ‘${id}’ already exists. Choose another name.`);
+      throw new InputError(`Webhook ‘${id}’ already exists. Choose another name.`);
     }
 
     const body = { url, prefix, kinds: values.getAll('kinds'), receipts: values.has('receipts'), balances: values.has('balances') };

@@ -126,14 +126,13 @@ promise('Save uses the balance, the dates, the categories and the mapping of a r
   await user.press('Book');
   await user.tick('Refund');
   await user.tick('sale');
-  await user.fill('Book differences to', 'expenses');
+  await user.fill('Book differences to', 'fees');
   await user.press('Match');
 
   await user.fill('Closing balance', '-684.00');
   await user.fill('Closing date', '2025-03-31');
   await user.fill('Open postings since', '2025-02-01');
   await user.fill('Date for closed months', '2025-03-03');
-  await user.fill('Account for fees', 'fees');
   await user.fill('Max. days apart', 'few');
   has(await user.press('Save'), 'Use a whole number');
   await user.press('Close');

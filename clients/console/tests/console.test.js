@@ -8,8 +8,8 @@ import { close, TIMEOUT } from './world.js';
 
 const lanes = [];
 for (const files of [
-  ['verifying', 'using', 'money', 'month', 'bank-files', 'payments', 'credits', 'walk'],
-  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'figures', 'reviews', 'dialogs'],
+  ['verifying', 'using', 'money', 'month', 'bank-files', 'books', 'payments', 'credits', 'walk'],
+  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'figures', 'reviews', 'keys', 'dialogs'],
 ]) {
   for (const file of files) {
     await import(`./${file}.js`);

@@ -1,0 +1,94 @@
+// Keys and webhooks: what their pages check and show, and what a tab forgets with its key.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { has, promise } from './harness.js';
+import { move, newShop, NOVEMBER } from './shop.js';
+import { plain } from './users.js';
+import { keys, locked, provider, read } from './world.js';
+
+const newKey = async (name, ...may) => (await locked.send('PUT', `/keys/${name}`, { may }, keys.admin)).secret;
+
+promise('the next user of a tab does not see the bank file of the one before', async ({ visit }) => {
+  const shop = await newShop('shared-tab', {}, locked);
+  const page = await visit(locked, { key: await newKey('anna', 'shared-tab/write') });
+  const user = plain(page);
+  await read(page, `${shop.at}/reconcile`);
+  has(await user.choose('november.csv', NOVEMBER), '4,584.20');
+
+  await user.press('Sign out');
+  await user.fill('Key or token', await newKey('bob', 'shared-tab/write'));
+  const text = await user.press('Continue');
+
+  has(text, 'bob', 'Drop a bank file here');
+  assert.doesNotMatch(text, /november|4,584/);
+});
+
+promise('a tab whose key is revoked shows the sign-in by itself, and names no header', async ({ visit }) => {
+  const page = await visit(locked, { key: await newKey('leaver', 'read') });
+  has(await read(page, '/ledgers/demo/accounts'), 'income:fees');
+
+  await locked.send('DELETE', '/keys/leaver', undefined, keys.admin);
+
+  await page.getByRole('heading', { name: 'Sign in' }).waitFor();
+  const text = await plain(page).sees();
+  has(text, 'mistyped or revoked');
+  assert.doesNotMatch(text, /Bearer|leaver|income:fees/);
+});
+
+promise('a new key is checked before its review, and the last administrator key is named', async ({ visit }) => {
+  const page = await visit(locked, { key: keys.admin });
+  const user = plain(page);
+  await read(page, '/keys?search=admin');
+  await user.press('New key');
+  for (const [name, may, said] of [
+    ['Anna K', 'read', 'not a valid name'], ['anna-k', 'demo/reed', 'Use one of'], ['anna-k', 'write:bank', 'Only read, debit and credit'],
+    ['anna-k', 'Demo/read', 'lowercase'], ['anna-k', 'read:*:a', 'at its end'], ['anna-k', 'demoo/read', 'There is no ledger ‘demoo’'],
+  ]) {
+    await user.fill('Name', name);
+    await user.fill('Permissions', may);
+    has(await user.press('Review'), said);
+  }
+
+  await user.press('Cancel');
+  has(await user.press('Revoke'), 'This is the last administrator key');
+  await user.press('Cancel');
+  await newKey('deputy', 'administer');
+  assert.doesNotMatch(await user.press('Revoke'), /last administrator/);
+  await locked.send('DELETE', '/keys/deputy', undefined, keys.admin);
+});
+
+promise('a provider that does not respond leaves no blank page', async ({ visit }) => {
+  const page = await visit(locked);
+  await page.route(`${provider.url}/token`, () => {});
+  await read(page, '/');
+  await page.getByRole('button', { name: 'Sign in at 127.0.0.1' }).click();
+  await page.getByText('Waiting for the provider').waitFor();
+  await page.getByText('did not respond within 20 seconds').waitFor();
+});
+
+promise('the page of webhooks follows their status, and Resume does not hide a failure', async ({ visit }) => {
+  let status = 503;
+  const receiver = createServer((_, answer) => answer.writeHead(status).end()).listen(0, '127.0.0.1');
+  await once(receiver, 'listening');
+  try {
+    const [shop, page] = [await newShop('hooks', {}, locked), await visit(locked, { key: keys.admin })];
+    const user = plain(page);
+    await shop.send('PUT', '/webhooks/orders', { url: `http://127.0.0.1:${receiver.address().port}/` });
+    has(await read(page, `${shop.at}/webhooks`), 'Status active');
+    await shop.send('POST', '/transactions', { id: 'sale', transfers: [move('bank', 'sales:books', 1)] });
+    await page.getByText('Failing since').waitFor();
+    const { failingSince } = await shop.send('GET', '/webhooks/orders');
+
+    await user.press('Resume');
+    has(await user.confirm('Resume orders'), 'Status failing');
+    assert.equal((await shop.send('GET', '/webhooks/orders')).failingSince, failingSince);
+
+    status = 200;
+    await page.getByText('resumed, with no new failure so far').waitFor();
+    await shop.send('DELETE', '/webhooks/orders');
+  } finally {
+    receiver.close().closeAllConnections();
+  }
+});
