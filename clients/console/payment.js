@@ -110,3 +110,12 @@ export const textOf = ({ reference, originalReference, metadata }) =>
 export const lapsesOf = (results, after = 0) => results.flatMap((result, i) => (result.lapses ?? [])
   .filter(lapse => !results.slice(i + 1, after + 1).some(later => later.balances?.some(one => one.account === lapse.account)))
   .map(lapse => ({ ...lapse, debit: lapse.account, credit: lapse.giver })));
+
+/**
+ * The account whose statement brought an imported transaction; undefined if its id does not tell. Suggested ids begin with that account,
+ * without the currency that a file of several currencies adds to it.
+ * @param {Pick<Api.Transaction, 'id' | 'transfers'>} line
+ */
+export const statementAccount = ({ id, transfers }) => sidesOf(transfers)
+  .flatMap(account => account.split(':').map((_, i, parts) => parts.slice(0, i + 1).join(':')))
+  .filter(name => id.startsWith(`${name}:`)).sort((one, other) => other.length - one.length).at(0);

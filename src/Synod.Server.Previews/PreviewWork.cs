@@ -25,9 +25,9 @@ internal sealed class PreviewWork(
     private const int MaxReconciled = 100_000;
 
     private static readonly AnswerOption Compare = new("compare", "true|false",
-        "If true, compare the lines with the ledger's transactions");
+        "If false, do not compare the lines with the ledger, and list them all. Default: true");
     private static readonly AnswerOption AllowSimilar = new("allow-similar", "true|false",
-        "With compare: if true, accept lines that resemble existing transactions");
+        "If true, accept lines that resemble existing transactions");
     private static readonly AnswerOption Effective = new("effective", "DAY", "The day for lines that fall into a closed period");
 
     private readonly LedgerLines _source = new(client, ledger.Name, cancel);
@@ -83,11 +83,11 @@ internal sealed class PreviewWork(
 
     private async Task<IReadOnlyList<Stream>> ImportAsync(StatementFile file, ImportMap? map)
     {
-        var compares = form.Choices.Of(Compare) == "true";
+        var compares = form.Choices.Of(Compare) != "false";
         AnswerOption[] needLedger = [AllowSimilar, Effective, ControlTotals.ClosingBalance];
         if (!compares && Array.Find(needLedger, option => form.Choices.Of(option) is not null) is { } idle)
         {
-            throw new ChoiceException(idle, "This part needs compare=true.");
+            throw new ChoiceException(idle, "This part cannot be used with compare=false.");
         }
 
         var writer = compares

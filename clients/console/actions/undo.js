@@ -2,14 +2,14 @@
 // Reverses the transactions of an imported file, with the ids and dates of `synod import undo` (docs/guides/import.md, "Undo").
 
 import { hex } from '../../verify/proof.js';
-import { ask, path } from '../api.js';
+import { ask, path, withQuery } from '../api.js';
 import { UNDO_MARKER } from '../assets.js';
 import { refused } from '../dialog.js';
 import { h } from '../dom.js';
 import { dateField } from '../fields.js';
 import { count, counted, period } from '../format.js';
 import { allTransactions, chunks } from '../lookup.js';
-import { reversed } from '../payment.js';
+import { reversed, sidesOf, statementAccount } from '../payment.js';
 import { passing } from './past-limits.js';
 import { balances, batch, resultsOf, unlessApart } from './preview.js';
 import { unrefunded } from './refundable.js';
@@ -35,6 +35,7 @@ export async function undoImport(ledger, shown) {
   /** @type {Api.LedgerWithHeads} */
   const { closedBefore } = await ask(path(ledger));
   const isClosed = (/** @type {Api.Transaction} */ one) => (one.effectiveAt ?? '') < (closedBefore ?? '');
+  const sharing = await sharedLinesNote(ledger, left);
   return {
     title: 'Undo this import',
     fields: left.some(isClosed) ? dateField('Date for transactions in closed months (default: now)') : undefined,
@@ -57,6 +58,7 @@ export async function undoImport(ledger, shown) {
         shown: [
           h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
           values.has('date') && h('p', `Those in closed months are reversed on ${period(values.get('date') ?? '')}.`),
+          sharing,
           note,
           refused(results.flatMap(one => one.problem ?? [])),
           await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
@@ -64,6 +66,26 @@ export async function undoImport(ledger, shown) {
       };
     },
   };
+}
+
+/**
+ * A warning if the file's account got another file later. A line that both have was booked by the first alone, and the ledger does not
+ * record which lines these are.
+ * @param {string} ledger
+ * @param {Api.Transaction[]} lines The newest first.
+ */
+async function sharedLinesNote(ledger, [newest]) {
+  const account = sidesOf(newest.transfers).find(id => `${id}:`.startsWith(`${statementAccount(newest)}:`));
+  if (account === undefined) {
+    return null;
+  }
+
+  /** @type {Api.TransactionList} */
+  const { transactions } = await ask(withQuery(path(ledger, 'transactions'), { account, limit: 1000 }));
+  const hasLater = transactions.some(({ metadata, reversedBy, timestamp }) =>
+    metadata?.import && metadata.import !== newest.metadata?.import && reversedBy === null && timestamp > newest.timestamp);
+  return hasLater && h('div.note.warning', h('strong', `Later files were imported into ${account}`),
+    h('p', 'Lines that they share with this file are reversed too. Import those files again afterward to bring these lines back.'));
 }
 
 /** @param {string} id */

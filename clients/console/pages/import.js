@@ -1,19 +1,19 @@
 // @ts-check
-// A bank's file: first what an import would do, then the import, by the requests that any program sends.
+// A bank's file: first what an import would do, then the import.
 
-import { areLimited, COUNTING, pastLimits } from '../actions/past-limits.js';
-import { ask, path, Problem, send } from '../api.js';
+import { areLimited } from '../actions/past-limits.js';
+import { path, Problem } from '../api.js';
 import { bankFileZone, confirmation, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
-import { choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
+import { button, choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
 import { dateField } from '../fields.js';
 import { amount, count, counted, date, today } from '../format.js';
-import { toAccount } from '../links.js';
+import { conflicts, overdrafts, withNames } from '../import-accounts.js';
+import { book } from '../import-sending.js';
+import { accountQuestion, accountsOfImports, importList, recentImports } from '../imports.js';
+import { accountsOf, existingAccounts } from '../lookup.js';
 import { textOf } from '../payment.js';
-import { detailOf } from '../refusals.js';
 import { list, slices } from '../table.js';
 
-// A transaction with all its metadata has some 5 KiB, and a request at most 16 MiB.
-const AT_ONCE = 1_000;
 const MOST_FIGURES = 20;
 const FIGURES = ['net-change', 'closing-balance', 'money-in', 'money-out'];
 
@@ -23,20 +23,74 @@ const FIGURES = ['net-change', 'closing-balance', 'money-in', 'money-out'];
  */
 
 /**
- * The input of a preview: the answers so far or a mapping, the options that let refused lines in, and the control totals.
- * `countsLimits` changes no preview, but the user's choice has to outlast one.
- * @typedef {{answers: URLSearchParams, allowed: Record<string, string>, control?: Control, countsLimits?: boolean}} Input
+ * The input of a preview.
+ * @typedef {object} Input
+ * @property {URLSearchParams} answers The answers so far, or a mapping.
+ * @property {Record<string, string>} allowed The options that let refused lines in.
+ * @property {Record<string, string>} [names] Other names for accounts of the mapping.
+ * @property {Control} [control]
+ * @property {boolean} [countsLimits] It changes no preview, but the user's choice has to outlast one.
  */
 
 /** @param {Page} page */
 export function importing(page) {
   const result = h('div');
-  const take = (/** @type {File} */ file) => preview(page, result, file, { answers: new URLSearchParams(), allowed: {} });
-  if (page.file !== undefined) {
+
+  /** @param {File} file */
+  function take(file) {
+    const begin = (/** @type {Record<string, string>} */ given) =>
+      preview(page, result, file, { answers: new URLSearchParams(given), allowed: {} });
+    const title = h('h2', h('bdi', file.name));
+    put(result, title, later(recentImports(page).then(accountsOfImports).then(accounts => {
+      if (accounts.length > 0) {
+        return accountQuestion(page.ledger.name, accounts, account => begin({ account }));
+      }
+
+      // The user may have chosen another file meanwhile.
+      if (result.contains(title)) {
+        begin({});
+      }
+
+      return null;
+    }), 'Reading the file …'));
+  }
+
+  if (page.file === undefined) {
+    put(result, later(recentImports(page).then(imports => importList(page, imports)), ''));
+  } else {
     take(page.file);
   }
 
   return [h('h1', 'Import'), bankFileZone(take), result];
+}
+
+/**
+ * Asks the service for a preview. A file that names no currency is in that of its account.
+ * @param {Page} page
+ * @param {File} file
+ * @param {Input} input It gets that currency as an answer.
+ * @returns {Promise<Api.ImportPreview>}
+ */
+async function planOf(page, file, input) {
+  const { answers, names = {} } = input;
+  /** @type {Api.ImportPreview} */
+  const plan = await previewOf(page, 'imports', file, partsOf(input));
+  const id = answers.get('account');
+  if (id !== null && !answers.has('asset') && plan.questions.some(({ text }) => text.startsWith('Which currency are the amounts in?'))) {
+    const account = (await accountsOf(page.ledger.name, [id])).get(id);
+    if (account !== undefined) {
+      answers.set('asset', account.asset);
+      return planOf(page, file, input);
+    }
+  }
+
+  if (plan.questions.length > 0 || Object.keys(names).length === 0) {
+    return plan;
+  }
+
+  const { remarks, summary } = plan;
+  const edited = new URLSearchParams({ mapping: withNames(plan.mapping, names) });
+  return { ...await previewOf(page, 'imports', file, partsOf({ ...input, answers: edited })), remarks, summary };
 }
 
 /**
@@ -48,10 +102,8 @@ export function importing(page) {
  * @param {string} [notice] A text for the place beside the main button.
  */
 function preview(page, result, file, input, notice) {
-  const { answers, allowed, control } = input;
-  // The page shows what a new mapping would book, and the user confirms that with the main button.
-  /** @type {Promise<Api.ImportPreview>} */
-  const asked = previewOf(page, 'imports', file, [...partsOf(input), ['compare', 'true'], ['yes', 'true']]);
+  const { answers, allowed, names, control } = input;
+  const asked = planOf(page, file, input);
   /** @type {{edited: import('../bank-file.js').Edited, control: () => Control | undefined}} */
   const typed = { edited: () => null, control: () => control };
 
@@ -62,21 +114,24 @@ function preview(page, result, file, input, notice) {
     return {
       answers: changed ?? answers, control: typed.control(), countsLimits: counting?.checked ?? input.countsLimits,
       allowed: { ...changed ? {} : allowed, ...effective ? { effective } : {}, ...more },
+      names: changed?.has('mapping') ? undefined : names,
     };
   };
   const retry = (/** @type {URLSearchParams} */ next) => preview(page, result, file, shown(next));
   const allow = (/** @type {Record<string, string>} */ more) => preview(page, result, file, shown(undefined, more));
-  const reconcile = () => page.open(path(page.ledger.name, 'reconcile'), { file, answers: typed.edited() ?? answers });
+  const rename = (/** @type {Record<string, string>} */ more) => preview(page, result, file, { ...shown(), names: renamed(names, more) });
+  const reconcile = (/** @type {Api.ImportPreview} */ { mapping }) => page.open(path(page.ledger.name, 'reconcile'),
+    { file, answers: typed.edited() ?? (names ? new URLSearchParams({ mapping }) : answers) });
 
-  // Only a preview that the user has seen is booked.
-  function refresh() {
+  /** @param {Api.ImportPreview} plan Only a preview that the user has seen is booked. */
+  async function refresh(plan) {
     const next = shown();
-    const isStale = JSON.stringify(partsOf(next)) !== JSON.stringify(partsOf(input));
-    if (isStale) {
-      preview(page, result, file, next, 'Nothing is imported yet. The preview now has your changes: check it, and press Import again.');
+    const reason = await whyStale(page, file, plan, [input, next]);
+    if (reason !== null) {
+      preview(page, result, file, next, `${reason}: check it, and press Import again.`);
     }
 
-    return isStale;
+    return reason !== null;
   }
 
   /** @param {Api.ImportPreview} plan */
@@ -86,31 +141,106 @@ function preview(page, result, file, input, notice) {
     return h('div.note', h('p', 'To check the amounts, enter figures from the bank’s own statement.'), fields);
   }
 
-  /** @param {Api.ImportPreview | undefined} plan */
+  /** @param {import('../bank-file.js').Reading | undefined} plan */
   function setting(plan) {
     const { element, edited } = settings(page.ledger.name, plan ?? null, answers, retry);
     typed.edited = edited;
     return element;
   }
 
-  /** @param {Api.ImportPreview} plan */
-  async function content(plan) {
-    if (plan.questions.length > 0) {
-      return questions(plan, answers, retry, () => typed.edited());
-    }
+  const content = (/** @type {Api.ImportPreview} */ plan) => plan.questions.length > 0
+    ? questions(plan, answers, retry, () => typed.edited())
+    : answered(page, result, plan, { allow, rename, reconcile, refresh, checking }, { notice, countsLimits: input.countsLimits });
 
-    const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
-    const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null));
-    const counting = await countingBox(page, plan, input.countsLimits);
-    return [obstacles(plan, reconcile, allow), confirmation(plan), verdicts, planned(page, plan, { refresh, revoke }, notice, counting)];
-  }
-
+  /** @param {Error} error */
+  const failed = error => [refusal(error), allowed.effective && closedMonths('Lines in closed months', allow, allowed.effective)];
   put(result,
     h('h2', h('bdi', file.name)),
-    later(asked.then(content), 'Reading the file …', refusal),
+    later(asked.then(content), 'Reading the file …', failed),
     // A figure that differs refuses the preview. The figure and the mapping stay, to be corrected.
     control && later(asked.then(() => null, () => checking(control.plan)), ''),
-    later(asked.catch(() => control && { ...control.plan, mapping: answers.get('mapping') ?? control.plan.mapping }).then(setting), ''));
+    later(asked.catch(error => keptAfter(error, input)).then(setting), ''));
+}
+
+/**
+ * The content of a preview without questions.
+ * @param {Page} page
+ * @param {HTMLElement} result
+ * @param {Api.ImportPreview} plan
+ * @param {object} actions
+ * @param {(options: Record<string, string>) => void} actions.allow
+ * @param {(names: Record<string, string>) => void} actions.rename
+ * @param {(plan: Api.ImportPreview) => unknown} actions.reconcile
+ * @param {(plan: Api.ImportPreview) => Promise<boolean>} actions.refresh
+ * @param {(plan: Api.ImportPreview) => Child} actions.checking
+ * @param {{notice?: string, countsLimits?: boolean}} state
+ */
+async function answered(page, result, plan, { allow, rename, reconcile, refresh, checking }, { notice, countsLimits }) {
+  const known = await existingAccounts(page.ledger, plan.accounts.map(one => one.id));
+  const conflict = conflicts(page.ledger.name, plan, known, rename);
+  if (conflict !== null) {
+    return conflict;
+  }
+
+  const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
+  const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null),
+    h('p', button('Preview the rest', () => allow({}))));
+  const counting = await countingBox(page, plan, countsLimits);
+  return [
+    destination(plan, known, result), obstacles(plan, () => reconcile(plan), allow), overdrafts(page, plan, known, () => allow({})),
+    confirmation(plan), verdicts, planned(page, plan, { refresh, revoke }, notice, counting),
+  ];
+}
+
+/**
+ * Why a preview is out of date; null if it is not.
+ * @param {Page} page
+ * @param {File} file
+ * @param {Api.ImportPreview} plan
+ * @param {[Input, Input]} inputs That of the preview, and that of the fields now.
+ */
+async function whyStale(page, file, plan, [before, now]) {
+  if (JSON.stringify(partsOf(now)) !== JSON.stringify(partsOf(before))) {
+    return 'Nothing is imported yet. The preview now has your changes';
+  }
+
+  // The user has pressed Import, so leaving the page does not cancel this request.
+  const present = await planOf({ ...page, signal: new AbortController().signal }, file, before);
+  return JSON.stringify(present) === JSON.stringify(plan) ? null : 'The books have changed, so this is a new preview';
+}
+
+/**
+ * Adds new names to earlier ones, which they may replace.
+ * @param {Record<string, string> | undefined} names
+ * @param {Record<string, string>} more
+ */
+const renamed = (names, more) =>
+  ({ ...more, ...Object.fromEntries(Object.entries(names ?? {}).map(([first, name]) => [first, more[name] ?? name])) });
+
+/**
+ * The reading that the settings keep after a refusal; undefined if the file itself may be at fault.
+ * @param {Error} error
+ * @param {Input} input
+ */
+function keptAfter(error, { answers, control }) {
+  const mapping = answers.get('mapping') ?? control?.plan.mapping ?? '';
+  return control || (error instanceof Problem && error.paths.includes('effective')) ? { mapping, questions: [] } : undefined;
+}
+
+/**
+ * The account of a statement, and whether the import opens it.
+ * @param {Api.ImportPreview} plan
+ * @param {Map<string, Api.Account>} known
+ * @param {HTMLElement} result It has the settings.
+ */
+function destination({ checks: all = [] }, known, result) {
+  function change() {
+    result.querySelector('details.settings')?.setAttribute('open', '');
+    /** @type {HTMLElement | null} */ (result.querySelector('[name=account]'))?.focus();
+  }
+
+  return all.length === 1 && h('p', `The lines go to the ${known.has(all[0].account) ? '' : 'new '}account `, h('b', all[0].account), '. ',
+    button('Change the account', change, 'button.small'));
 }
 
 /**
@@ -141,7 +271,9 @@ function partsOf({ answers, allowed, control }) {
     .map(name => [
       name === 'figure' ? values.get('option') ?? '' : name, (all.length > 1 ? `${account}=` : '') + values.get(`${name}${i}`),
     ]));
-  return [...answers, ...Object.entries(allowed), ...figures ?? []];
+
+  // The page shows what a new mapping would book, and the user confirms that with the main button.
+  return [...answers, ...Object.entries(allowed), ...figures ?? [], ['yes', 'true']];
 }
 
 /**
@@ -155,6 +287,7 @@ function checks({ checks: all = [] }, signal, offer) {
     list('table', [
       ['Account', 'name', one => one.account],
       ['Net change', 'number', one => amount(one.netChange, one.asset)],
+      ['Balance after', 'number wide', one => one.ledgerBalance ? amount(one.ledgerBalance, one.asset) : '—'],
       ['Check', '', one => one.checkedBy ? one.detail : h('strong', one.detail)],
     ], slices(all), { signal }),
     all.some(one => one.checkedBy !== 'balances') && offer(),
@@ -167,7 +300,7 @@ function checks({ checks: all = [] }, signal, offer) {
  * @param {number} refused
  */
 function withoutChecks(plan, refused) {
-  const detail = `not checked: ${count(refused)} of the file’s lines did not enter the ledger`;
+  const detail = `not checked: ${count(plan.refused + refused)} of the file’s lines did not enter the ledger`;
   return { ...plan, checks: (plan.checks ?? []).map(({ account, asset, netChange }) => ({ account, asset, netChange, detail })) };
 }
 
@@ -187,32 +320,44 @@ function controlForm(plan, values, check) {
 }
 
 /**
- * The file's warnings, the lines that the books may have already, and those of closed months.
+ * The file's warnings, the lines that the books may have already, those of another bank account, and those of closed months.
  * @param {Api.ImportPreview} plan
  * @param {() => unknown} reconcile
  * @param {(options: Record<string, string>) => void} allow
  */
-function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) {
-  const [similar, closed] = ['similar-transaction', 'period-closed'].map(name => refusedLines.filter(one => one.problem === name).length);
-  const doubtful = similar + (proposed ?? 0);
+function obstacles({ refusedLines, warning: text }, reconcile, allow) {
+  const [similar, foreign, closed] = ['similar-transaction', 'other-account', 'period-closed']
+    .map(name => refusedLines.filter(one => one.problem === name).length);
+  const overrule = (/** @type {string} */ label) => form('form.inline', () => allow({ 'allow-similar': 'true' }), h('button', label));
   return [
-    // The note below replaces the warning that names the terminal's command.
-    warning(text?.split('\n').filter(line => !(proposed && line.includes('synod reconcile'))).join('\n')),
-    doubtful > 0 && h('div.note', h('strong', `${counted(doubtful, 'line')} may be in the books already`),
+    warning(text),
+    foreign > 0 && h('div.note.warning', h('strong', 'This file seems to be of another bank account'),
+      h('p', 'Each bank account needs its own account in the ledger. Change the account, and read the file again.'),
+      overrule('It is the same bank account')),
+    similar > 0 && h('div.note', h('strong', `${counted(similar, 'line')} may be in the books already`),
       h('p', 'Reconcile the file to match its lines with existing postings. Only the lines that you choose are booked.'),
-      h('div.actions', form('form.inline', reconcile, h('button.primary', 'Reconcile this file')),
-        similar > 0 && form('form.inline', () => allow({ 'allow-similar': 'true' }), h('button', 'They are not duplicates')))),
-    closed > 0 && h('div.note', h('strong', `${counted(closed, 'line')} in closed months`),
-      form('form.filter', values => allow({ effective: values.get('date') ?? today() }),
-        dateField('Date for these lines (default: today)'), h('button', 'Use this date'))),
+      h('div.actions', form('form.inline', reconcile, h('button.primary', 'Reconcile this file')), overrule('They are not duplicates'))),
+    closed > 0 && closedMonths(`${counted(closed, 'line')} in closed months`, allow),
   ];
+}
+
+/**
+ * @param {string} title
+ * @param {(options: Record<string, string>) => void} allow
+ * @param {string} [tried] The date that the user entered before.
+ */
+function closedMonths(title, allow, tried) {
+  const day = dateField('Date for these lines (default: today)');
+  day.querySelector('input')?.setAttribute('value', tried ?? '');
+  return h('div.note', h('strong', title),
+    form('form.filter', values => allow({ effective: values.get('date') ?? today() }), day, h('button', 'Use this date')));
 }
 
 /**
  * @param {Page} page
  * @param {Api.ImportPreview} plan
  * @param {object} actions
- * @param {() => boolean} actions.refresh Starts a new preview if a field was changed, and then returns true.
+ * @param {(plan: Api.ImportPreview) => Promise<boolean>} actions.refresh Returns true if it has replaced a preview that is out of date.
  * @param {(refused: number) => void} actions.revoke Takes the checks back.
  * @param {string | undefined} notice
  * @param {HTMLElement | null} counting
@@ -220,24 +365,38 @@ function obstacles({ refusedLines, proposed, warning: text }, reconcile, allow) 
 function planned(page, plan, { refresh, revoke }, notice, counting) {
   const { signal } = page;
   const progress = h('div', { role: 'status' }, notice && plan.new > 0 && h('div.note', h('p', notice)));
+  const own = new Set(plan.checks?.map(one => one.account));
   /** @type {(transfers: Api.Transfer[], cell: (transfer: Api.Transfer) => Child) => Child} */
   const each = (transfers, cell) => transfers.map(transfer => h('div', cell(transfer)));
+
+  // A narrow screen hides the accounts, so the sign tells money out from money in.
+  const signed = (/** @type {Api.Transfer} */ one) => own.has(one.credit) && !own.has(one.debit) ? -BigInt(one.amount) : one.amount;
+
   /** @param {URLSearchParams} values */
-  const submit = values => refresh() || write(page, plan, progress, revoke, counting !== null && !values.has('countLimits'));
+  async function submit(values) {
+    if (await refresh(plan)) {
+      return;
+    }
+
+    const refused = await book(page, plan, progress, counting !== null && !values.has('countLimits'));
+    start.remove();
+    if (refused > 0) {
+      revoke(refused);
+    }
+  }
+
+  /** @type {HTMLElement} */
+  const start = form('form.stack', submit, counting, h('button.primary', `Import ${counted(plan.new, 'transaction')}`));
   return [
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
       fact('Already there', count(plan.alreadyThere ?? 0)),
       plan.ignoredLines.map(({ reason, lines }) => fact(`Left out: ${reason}`, count(lines)))),
-    plan.new > 0 && form('form.stack', submit,
-      plan.proposed ? h('label.option', h('input', { type: 'checkbox', required: true }),
-        `Also import the ${counted(plan.proposed, 'line')} that the books may have already`) : null,
-      counting,
-      h('button.primary', `Import ${counted(plan.new, 'transaction')}`)),
+    plan.new > 0 && start,
     progress,
     Object.values(plan.remarks).map(remark => h('p.quiet.small', remark)),
     plan.refused > 0 && [h('h2', 'Refused lines'), refusals(plan.refusedLines, signal)],
     h('h2', 'Balance changes'),
-    list('table', [['Account', 'name', one => one.account], ['Balance', 'number', one => amount(one.balance, one.asset)]],
+    list('table', [['Account', 'name', one => one.account], ['Change', 'number', one => amount(one.balance, one.asset)]],
       slices(plan.balances), { signal, empty: 'No money moves.' }),
     h('details', { open: plan.new <= 100 }, h('summary', counted(plan.new, 'transaction')), list('table', [
       ['Line', 'name', one => count(one.line)],
@@ -245,63 +404,7 @@ function planned(page, plan, { refresh, revoke }, notice, counting) {
       ['Description', '', textOf],
       ['Debit', 'wide', one => each(one.transfers, transfer => transfer.debit)],
       ['Credit', 'wide', one => each(one.transfers, transfer => transfer.credit)],
-      ['Amount', 'number', one => each(one.transfers, transfer => amount(transfer.amount, one.asset))],
+      ['Amount', 'number', one => each(one.transfers, transfer => amount(signed(transfer), one.asset))],
     ], slices(plan.transactions), { signal, empty: 'No new transactions.' })),
   ];
-}
-
-/**
- * Opens the accounts and sends the transactions, in the file's order. After a failure the same requests complete the import.
- * @param {Page} page
- * @param {Api.ImportPreview} plan
- * @param {HTMLElement} progress
- * @param {(refused: number) => void} revoke Is called if the ledger refuses lines.
- * @param {boolean} passesLimits True if the lines would meet debit limits, and should not count.
- */
-async function write({ ledger: { name: ledger }, signal }, { accounts, transactions, balances }, progress, revoke, passesLimits) {
-  /** @type {(kind: string, items: object[]) => Promise<Api.Results['results']>} */
-  async function post(kind, items) {
-    const results = [];
-    for (let from = 0; from < items.length; from += AT_ONCE) {
-      put(progress, h('p', `Sending ${kind}: ${count(from)} of ${count(items.length)} …`));
-      /** @type {Api.Results} */
-      const answer = await send('POST', path(ledger, kind), items.slice(from, from + AT_ONCE), signal);
-      const failed = answer.results.find(({ status }) => status === 429 || status >= 500);
-      if (failed) {
-        throw new Error(`${failed.problem?.detail} Retry the import: nothing is imported twice.`);
-      }
-
-      results.push(...answer.results);
-    }
-
-    return results;
-  }
-
-  // An account that exists with other terms keeps them, unless the file's amounts would then count something else.
-  const opened = await post('accounts', accounts);
-  for (const { id, asset, normalSide } of accounts.filter((_, i) => opened[i].status === 409)) {
-    /** @type {Api.Account} */
-    const there = await ask(path(ledger, 'accounts', id), signal);
-    if (there.asset !== asset || there.normalSide !== normalSide) {
-      put(progress);
-      throw new Error(`The account ‘${id}’ is ${there.normalSide}-normal in ${there.asset}, but the file needs a ${normalSide}-normal `
-        + `account in ${asset}. No transaction was sent. Choose another account under ‘Account, categories and mapping’.`);
-    }
-  }
-
-  const requests = transactions.map(one => ({ ...one, line: undefined, asset: undefined }));
-  const { flag, note } = passesLimits ? pastLimits() : COUNTING;
-  const results = await post('transactions', requests.map(one => ({ ...one, ...flag })));
-  const refused = results.flatMap(({ problem }, i) => problem ? [{ line: transactions[i].line, detail: detailOf(problem) }] : []);
-  const done = (/** @type {number} */ status) => count(results.filter(one => one.status === status).length);
-  if (refused.length > 0) {
-    revoke(refused.length);
-  }
-
-  put(progress,
-    h(refused.length > 0 ? 'div.note.warning' : 'div.note', h('strong', refused.length > 0 ? 'Imported in part' : 'Imported'),
-      h('p', `${done(201)} new, ${done(200)} already there, ${count(refused.length)} refused by the ledger. `,
-        balances.slice(0, 5).map(({ account }, i) => [i > 0 ? ', ' : 'See ', toAccount(ledger, account)]), '.')),
-    !flag.pastLimits && note,
-    refused.length > 0 && refusals(refused, signal));
 }

@@ -86,7 +86,7 @@ promise('an import, its undo and a reconciliation pass debit limits', async ({ v
   const usedBy = async id => (await open.send('GET', `${at}/accounts/${id}`)).debitLimits[0].used;
   const used = () => Promise.all(['bank', 'expenses'].map(usedBy));
   await choose();
-  has(await user.press(IMPORT), '2 new, 0 already there, 0 refused');
+  has(await user.press(IMPORT), '2 new, 0 already there, 1 refused');
   assert.deepEqual(await used(), ['0', '0']);
 
   const [{ id }] = (await open.send('GET', `${at}/transactions`)).transactions;

@@ -100,7 +100,6 @@ longPromise('an import leads to reconciling, where choices are refused, kept, sa
   has(await drop(page, 'november.csv', NOVEMBER.replaceAll(/,[^,\n]*$/gm, '')), 'Is a positive amount');
   await page.getByLabel('positive: in').check();
   has(await user.press('Continue'), 'may be in the books already');
-  await user.press(/^Import \d/);
   assert.equal(await shop.balance('bank'), '470900');
   has(await user.press('Reconcile this file'), 'The file has no closing balance');
   await user.fill('Closing balance', '4,584.00');

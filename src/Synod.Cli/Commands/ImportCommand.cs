@@ -163,16 +163,15 @@ internal sealed class ImportCommand
         var dryRun = session.Get(_dryRun) ? new DryRun() : null;
         var target = dryRun ?? await TargetAsync(session, map, file, input.Scratch);
         var control = await CheckFiguresAsync(session, input, map, needsProof: dryRun is null && !session.Get(_yes));
-        var importer = new Importer(map, target, tally, new LineIds(input.Scratch), session.Get(_batch));
+        var ends = dryRun is null ? EndBalances.Of(map, file) : null;
+        var importer = new Importer(map, target, tally, new LineIds(input.Scratch), session.Get(_batch)) { Read = row => ends?.Take(row) };
         var started = session.Host.Clock.GetTimestamp();
         IReadOnlyList<AccountCheck> checks;
         try
         {
             var totals = await session.Output.WithProgressAsync(
                 Path.GetFileName(path), input.Length, progress => importer.RunAsync(file, () => progress.Report(input.Position)));
-
-            // The control totals were checked before the ledger could refuse a line.
-            checks = control is null || totals.RefusedByLedger > control.RefusedByLedger ? totals.Checks : control.Checks;
+            checks = await ChecksAsync(totals, control, target, ends);
             report?.Complete();
         }
         catch (FormatException exception)
@@ -195,6 +194,19 @@ internal sealed class ImportCommand
         session.Output.Result(
             result, CliJson.Default.ImportReport, console => console.WriteImport(session.Host.Out, result, tally.Describe()));
         return tally.Refused > 0 ? ExitCode.LinesRefused : ExitCode.Ok;
+    }
+
+    private static async Task<IReadOnlyList<AccountCheck>> ChecksAsync(
+        FileTotals imported, Rehearsal? control, IImportTarget target, EndBalances? ends)
+    {
+        // The control totals were checked before the ledger could refuse a line.
+        var totals = control?.Totals is { } rehearsed && imported.RefusedByLedger <= rehearsed.RefusedByLedger ? rehearsed : imported;
+        if (target is LedgerTarget ledger && ends is not null)
+        {
+            await ledger.CompareBalancesAsync(totals, ends);
+        }
+
+        return totals.Checks;
     }
 
     private static string Describe(OpenQuestion question) => string.Join("\n  ", [question.Text, .. question.Summary ?? []]);

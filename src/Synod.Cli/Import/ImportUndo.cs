@@ -30,6 +30,8 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
     // The file's transactions that were already found through its lines.
     private readonly LineIds _seen = new(input.Scratch);
     private readonly StatementSender _sender = new(client, ledger, countsLimits: false, cancellationToken);
+    private readonly LaterImports _later = new(client, ledger.Name);
+    private string? _sharing;
     private bool _isMarked;
 
     private enum Outcome
@@ -42,7 +44,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
     }
 
     /// <summary>A warning about the reversals; null for none.</summary>
-    public string? Warning => _sender.Warning;
+    public string? Warning => Warnings.Join(_sender.Warning, _sharing);
 
     /// <summary>Undoes the file.</summary>
     /// <param name="map">The mapping of the import, which gives the lines of transactions; null to go by the file's id alone.</param>
@@ -73,6 +75,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         var rest = client.ListTransactionsAsync(ledger.Name, query, cancellationToken: cancellationToken).Where(t => !_seen.Has(t.Id));
         await ReverseAsync(rest, async known => known.IsUndone() ? new Result(Outcome.AlreadyUndone) : await ReverseAsync(known), _ => 0);
         _outcomes[(int)Outcome.NotThere] = Math.Max(_outcomes[(int)Outcome.NotThere] - (Settled() - before), 0);
+        _sharing = await _later.FindWarningAsync(input.Content.Id, cancellationToken);
 
         long Settled() => _outcomes[(int)Outcome.Undone] + _outcomes[(int)Outcome.AlreadyUndone] + _outcomes[(int)Outcome.Refused];
     }
@@ -169,6 +172,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         try
         {
             await _sender.ReverseAsync(reversal, known);
+            _later.Add(known);
             return new Result(Outcome.Undone);
         }
         catch (SynodProblemException problem) when (problem.Status is 409 or 422)

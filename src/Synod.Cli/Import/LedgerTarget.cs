@@ -23,6 +23,15 @@ internal sealed class LedgerTarget(
     /// <summary>A warning about the lines that went in; null for none.</summary>
     public string? Warning => Warnings.Join(guard.Warning, sender.Warning);
 
+    /// <summary>Compares the balances after the import with those that the file states.</summary>
+    public async Task CompareBalancesAsync(FileTotals totals, EndBalances ends)
+    {
+        if (!_isMissing)
+        {
+            await totals.CompareAsync(ends.Conclude(), new LedgerLines(client, ledger.Name, cancellationToken), ledger, _ => 0);
+        }
+    }
+
     public async Task CreateAsync()
     {
         if (_isMissing)

@@ -41,6 +41,14 @@ internal static class ImportedLine
         return (2 * name.AsSpan(0, shared).Count(':')) + (shared == name.Length ? 1 : 0);
     }
 
+    /// <summary>The account whose statement brought a line, judged by its id; the default if the id fits both sides alike.</summary>
+    public static AccountId AccountOf(TransactionId id, Transfer first) => (FitOf(id, first.Debit) - FitOf(id, first.Credit)) switch
+    {
+        > 0 => first.Debit,
+        < 0 => first.Credit,
+        _ => default,
+    };
+
     /// <summary>The id of the file that brought a transaction; null if the metadata does not say it.</summary>
     public static string? FileOf(Metadata? metadata) => metadata?.ValueOf(FileKey);
 

@@ -49,7 +49,7 @@ internal sealed class MappedFile : IAsyncDisposable
 
     private FileAudit Audit { get; init; } = FileAudit.None;
 
-    private IEnumerable<StatementLine> Closings { get; init; } = [];
+    private Func<IEnumerable<StatementLine>> Closings { get; init; } = () => [];
 
     /// <summary>Finds the table.</summary>
     /// <param name="map">The mapping.</param>
@@ -79,7 +79,7 @@ internal sealed class MappedFile : IAsyncDisposable
 
     /// <summary>The closing balances of a camt, MT940 or OFX file, by date. Other formats have none.</summary>
     public IEnumerable<ClosingBalance> ClosingBalances() =>
-        Closings.Select(_mapper.ClosingOf).OfType<ClosingBalance>().OrderBy(b => b.Date);
+        Closings().Select(_mapper.ClosingOf).OfType<ClosingBalance>().OrderBy(b => b.Date);
 
     /// <summary>Reads one line of a camt, MT940 or OFX file by the mapping.</summary>
     public ReadLine Read(StatementLine line) => _mapper.Read(line.ToRow(0));
@@ -237,7 +237,7 @@ internal sealed class MappedFile : IAsyncDisposable
                         Id = file.Id,
                         Header = header,
                         Titles = [.. above.Take(skipped).Select(title => mapper.LeaveOut(title, ""))],
-                        Closings = file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
+                        Closings = () => file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
                     };
                 }
 

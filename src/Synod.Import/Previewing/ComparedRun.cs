@@ -5,6 +5,10 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
 {
     public ImportGuard Guard => guard;
 
+    /// <summary>Compares the balances that the import would leave with those that the file states.</summary>
+    public Task CompareBalancesAsync(FileTotals totals, EndBalances ends) =>
+        totals.CompareAsync(ends.Conclude(), source, ledger, run.BalanceOf);
+
     public Task CreateAsync() => run.CreateAsync();
 
     public Task OpenAsync(IReadOnlyList<OpenAccount> accounts, ImportTally tally) => run.OpenAsync(accounts, tally);

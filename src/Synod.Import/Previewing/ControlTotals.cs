@@ -116,7 +116,8 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
     {
         if (option != ClosingBalance && found == expected * BigInteger.Pow(10, total.Asset.Scale))
         {
-            return "The figure fits if the file has minor units, such as cents: run --suggest with --units minor.";
+            return "The figure fits if the file has minor units, such as cents: "
+                + Wording.Of(cli: "run --suggest with --units minor.", form: "set \"units\": \"minor\" in the mapping's amount.");
         }
 
         if (option == MoneyIn || option == MoneyOut)

@@ -29,10 +29,6 @@ internal sealed record ImportPreview(
     [JsonPropertyOrder(-1)]
     public long? AlreadyThere { get; init; }
 
-    /// <summary>After a comparison with the ledger: how many of the transactions resemble a posting.</summary>
-    [JsonPropertyOrder(-1)]
-    public long? Proposed { get; init; }
-
     /// <summary>If only a yes confirms the mapping, the lines that say what it books.</summary>
     [JsonPropertyOrder(-1)]
     public IReadOnlyList<string>? Summary { get; init; }
@@ -109,7 +105,6 @@ internal sealed class PreviewWriter(
             run.Target.Balances, [], [])
         {
             AlreadyThere = source is null ? null : tally.AlreadyThere,
-            Proposed = run.Proposed,
             Summary = run.Confirmation?.Summary,
             Checks = run.Checks,
         };

@@ -8,14 +8,11 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
 {
     private const int Batch = 256;
 
-    /// <summary>How many new lines resemble a posting; null if they were not compared with a ledger.</summary>
-    public long? Proposed { get; private init; }
+    /// <summary>The sums of its lines; null if a question kept it from running.</summary>
+    public FileTotals? Totals { get; private init; }
 
     /// <summary>For each account, whether anything confirms its lines.</summary>
-    public IReadOnlyList<AccountCheck> Checks { get; private init; } = [];
-
-    /// <inheritdoc cref="FileTotals.RefusedByLedger"/>
-    public long RefusedByLedger { get; private init; }
+    public IReadOnlyList<AccountCheck> Checks => Totals?.Checks ?? [];
 
     /// <summary>The request to confirm a new mapping; null if it is confirmed already, or if this run proves it.</summary>
     public OpenQuestion? Confirmation { get; private init; }
@@ -31,10 +28,12 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         lines.EnsureAccounted();
         lines.Calendar = calendar;
         var compared = compare?.Invoke(lines);
+        var ends = compared is null ? null : EndBalances.Of(map, lines);
         var summary = map.IsConfirmed == false ? new Confirmation(map, lines.Header) : null;
         var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch)
         {
             Booked = summary is null ? null : summary.Take,
+            Read = row => ends?.Take(row),
         };
         var totals = await importer.RunAsync(lines, () => { });
         if (control is not null)
@@ -42,11 +41,14 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
             await control.CheckAsync(map, lines, totals, target, tally, scratch);
         }
 
+        if (compared is not null && ends is not null)
+        {
+            await compared.CompareBalancesAsync(totals, ends);
+        }
+
         return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
         {
-            Proposed = compared?.Guard.Proposed,
-            Checks = totals.Checks,
-            RefusedByLedger = totals.RefusedByLedger,
+            Totals = totals,
             Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals.Accounts),
         };
     }

@@ -158,7 +158,8 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
             : null;
     }
 
-    private static bool IsSummary(MappedRow row) => SummaryWords.Of(row.Line.Fields) is Summary.Opening or Summary.Closing;
+    /// <summary>True for a row that states an opening or a closing balance.</summary>
+    public static bool IsSummary(MappedRow row) => SummaryWords.Of(row.Line.Fields) is Summary.Opening or Summary.Closing;
 
     // An OFX file, and some tables, have the balance of the day of the download, whatever days the lines cover.
     private bool IsDetached(ClosingBalance balance) => balance.Until < balance.Date && !Lines.Exists(line => line.PostedOn == balance.Date);

@@ -5,15 +5,13 @@ using System.Numerics;
 namespace Synod.Import;
 
 /// <summary>
-/// Keeps an import from booking a line twice: one that another file brought (<see cref="Overlap"/>), one that an application has booked
-/// (docs/guides/reconcile.md, "Duplicate detection during import"), or a transfer that its other account's statement brought. Lines are
-/// held in memory only for accounts with postings that their own statements did not bring.
+/// Keeps an import from booking a line twice: one that another file brought (<see cref="Overlap"/>, <see cref="OtherFiles"/>), one that an
+/// application has booked (docs/guides/reconcile.md, "Duplicate detection during import"), or a transfer that its other account's
+/// statement brought. It holds lines in memory only if the ledger has such postings to compare them with.
 /// </summary>
 internal sealed class ImportGuard(
     ImportMap map, MappedFile file, ILedgerLines source, ImportLedger ledger, ScratchFiles scratch, bool allowsSimilar)
 {
-    private const string Advice = "match it with `synod reconcile`, or import it with `synod reconcile --book` or --allow-similar";
-
     private const int MaxOlderPostings = 50_000;
     private const int AmountHashes = 1 << 20;
 
@@ -22,24 +20,24 @@ internal sealed class ImportGuard(
     private readonly HashSet<AccountId> _opened = [];
     private readonly Dictionary<TransactionId, (Verdict Verdict, TransactionId Posting)> _verdicts = [];
     private EarlierReading? _earlier;
-    private string? _unread;
+    private OtherFiles? _others;
     private bool _isJudged = !BankStatement.IsMadeBy(map);
 
     private enum Verdict
     {
         New,
         Saved,
-        Proposed,
         Matching,
         Transfer,
         Near,
     }
 
-    /// <summary>How many lines were let in although a rule proposes a posting for them.</summary>
-    public long Proposed { get; private set; }
+    private static string Advice => Wording.Of(
+        cli: "match it with `synod reconcile`, or import it with `synod reconcile --book` or --allow-similar",
+        form: $"reconcile the file, or {Overlap.Overrule}");
 
-    public string? Warning => Warnings.Join(_unread, Proposed == 0 ? null
-        : $"{Proposed.Grouped()} of the new lines may be in the books already: `synod reconcile` shows the postings that they resemble");
+    /// <summary>A warning if some postings were not compared; else null.</summary>
+    public string? Warning { get; private set; }
 
     /// <summary>
     /// False if the statement shows that a line of the last batch stands under an id. Outside a closed period, an undo has its line's date.
@@ -60,6 +58,7 @@ internal sealed class ImportGuard(
     /// <inheritdoc cref="Overlap.SiftAsync"/>
     public async Task<IReadOnlyList<MappedRow>> SiftAsync(IReadOnlyList<MappedRow> rows, ImportTally tally)
     {
+        rows = await WithoutOtherAccountsAsync(rows, tally);
         if (!_isJudged && rows.Any(row => !_opened.Contains(row.Account)))
         {
             _isJudged = true;
@@ -87,7 +86,6 @@ internal sealed class ImportGuard(
             };
             if (doubt is null)
             {
-                Proposed += verdict == Verdict.Proposed ? 1 : 0;
                 admitted.Add(row);
             }
             else
@@ -99,17 +97,48 @@ internal sealed class ImportGuard(
         return admitted;
     }
 
+    private async Task<IReadOnlyList<MappedRow>> WithoutOtherAccountsAsync(IReadOnlyList<MappedRow> rows, ImportTally tally)
+    {
+        if (_others is null && !allowsSimilar && BankStatement.IsMadeBy(map)
+            && rows.Any(row => !_opened.Contains(row.Account) || !_opened.Contains(row.Contra)))
+        {
+            _others = new(map, file, source, scratch);
+            await _others.ReadAsync();
+        }
+
+        var own = new List<MappedRow>(rows.Count);
+        foreach (var row in rows)
+        {
+            if (_others?.ProblemOf(row) is { } problem)
+            {
+                tally.Refuse(row, OtherFiles.OtherAccount, problem);
+            }
+            else
+            {
+                own.Add(row);
+            }
+        }
+
+        return own;
+    }
+
     private async ValueTask<string?> DoubtOfOtherAccountsAsync(MappedRow row)
     {
         var isNew = _overlap.PostingOf(row) is null;
         if (isNew && await (_earlier ??= new(file, source, _overlap)).ClaimAsync(row) is { } earlier)
         {
             return $"this file was already imported as {earlier} with another mapping: "
-                + "run `synod import undo` first, or import with --allow-similar";
+                + $"{Wording.Of(cli: "run `synod import undo`", form: "undo that import")} first, or {Overlap.Overrule}";
+        }
+
+        if (isNew && _others?.MisreadingOf(row) is { } misread)
+        {
+            return $"another file brought this line as {misread}, with another account, sign or amount: "
+                + $"read this file in the same way, undo that import, or {Overlap.Overrule}";
         }
 
         return await _contra.ClaimAsync(row, isNew) is { } half && isNew
-            ? $"{half} may be the other half of this transfer: check its accounts, and if it is not, import with --allow-similar"
+            ? $"{half} may be the other half of this transfer: check its accounts, and if it is not, {Overlap.Overrule}"
             : null;
     }
 
@@ -148,7 +177,7 @@ internal sealed class ImportGuard(
             var books = shared[account.Key];
             var lines = account.DistinctBy(line => line.Id).ToArray();
             await books.ReadAsync(lines, accounts[account.Key].First, accounts[account.Key].Last, null, int.MaxValue, MaxOlderPostings);
-            _unread ??= books.Warning;
+            Warning ??= books.Warning;
             Judge(lines, books);
         }
 
@@ -177,8 +206,7 @@ internal sealed class ImportGuard(
         {
             var verdict = match.State == MatchState.Saved ? Verdict.Saved
                 : match.Postings[0].IsTransfer ? Verdict.Transfer
-                : match.Rule <= MatchRule.Late || isReconciled ? Verdict.Matching
-                : Verdict.Proposed;
+                : Verdict.Matching;
             foreach (var line in match.Lines.Where(line => line.Number > 0))
             {
                 _verdicts[line.Id] = (verdict, match.Postings[0].Id);
@@ -200,8 +228,7 @@ internal sealed class ImportGuard(
         {
             if (waiting.GetValueOrDefault(line.Amount) is { } equal && equal.Day <= line.Day)
             {
-                var isLikely = isReconciled || (equal.IsTransfer && equal.OtherSide[0] == line.Contra);
-                _verdicts.TryAdd(line.Id, (isLikely ? Verdict.Near : Verdict.Proposed, equal.Id));
+                _verdicts.TryAdd(line.Id, (Verdict.Near, equal.Id));
             }
             else if (unmatched.Near(line.Amount.Sign, line.Day, AccountPostings.DaysAfter) is [Posting near, ..])
             {

@@ -18,6 +18,9 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
     /// <summary>Gets each line that the mapping books.</summary>
     public Action<MappedRow>? Booked { get; init; }
 
+    /// <summary>Gets every row, in order of time.</summary>
+    public Action<MappedRow>? Read { get; init; }
+
     /// <summary>Imports a file to its end, and returns the sums of its lines.</summary>
     /// <param name="batchDone">Called after each batch.</param>
     public async Task<FileTotals> RunAsync(MappedFile file, Action batchDone)
@@ -25,6 +28,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
         var totals = new FileTotals(map, file.Coverage);
         while (await file.ReadAsync() is { } row)
         {
+            Read?.Invoke(row);
             _lastLine = row.Line.Number;
             Take(row, totals);
             if (_batch.Count + _withdrawn.Count == batchSize)
@@ -36,6 +40,7 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
 
         await SubmitAsync(totals);
         batchDone();
+        totals.Refused = tally.Refused;
 
         // An empty file still creates the ledger. Refused lines do not: the mapping may be wrong, and the ledger's name too.
         if (tally.Refused == 0)
@@ -94,7 +99,9 @@ internal sealed class Importer(ImportMap map, IImportTarget target, ImportTally 
             row,
             "transaction-conflict",
             $"it has the same id as line {first}, {id}: each imported line needs a unique id. "
-            + "If both lines are real, run --suggest on this file for a mapping that tells them apart");
+            + Wording.Of(
+                cli: "If both lines are real, run --suggest on this file for a mapping that tells them apart",
+                form: "If both lines are real, read the file without a saved mapping"));
         return null;
     }
 

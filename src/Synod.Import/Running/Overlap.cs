@@ -15,8 +15,8 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
     /// <summary>The problem of a line that may be in the ledger already.</summary>
     public const string Similar = "similar-transaction";
 
-    // Keeps the time linear where many lines of a day have one amount.
-    private const int MaxCompared = 32;
+    /// <summary>Keeps the time linear where many lines of a day have one amount.</summary>
+    public const int MaxCompared = 32;
 
     private readonly BookedLines _booked = new(ledger, file.Calendar);
     private readonly ConcurrentDictionary<TransactionId, Metadata?> _standing = [];
@@ -34,6 +34,9 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
         Doubtful,
         Different,
     }
+
+    /// <summary>The advice for a line that is no duplicate after all.</summary>
+    public static string Overrule => Wording.Of(cli: "import with --allow-similar", form: "confirm that the lines are not duplicates");
 
     /// <summary>Reads a file's transactions once more, with equal lines numbered, and adds their ids to a table.</summary>
     public static async IAsyncEnumerable<MappedRow> ReadAgainAsync(ImportMap map, MappedFile file, LineIds ids)
@@ -141,7 +144,7 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
             {
                 tally.Refuse(
                     row, Similar,
-                    $"{line.Id} has the same account, date and amount, and may be this line: if it is not, import with --allow-similar");
+                    $"{line.Id} has the same account, date and amount, and may be this line: if it is not, {Overrule}");
             }
             else
             {

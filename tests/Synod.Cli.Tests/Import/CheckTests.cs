@@ -5,7 +5,7 @@ namespace Synod.Import.Tests;
 /// <summary>An import says whether anything confirms its reading, and explains a figure that differs.</summary>
 public class CheckTests
 {
-    private const string Checked = "checked against the file's balances";
+    private const string Checked = "the file's own sums agree";
     private const string Uncovered = "not checked: no balances in the file cover its lines";
     private const string Misfit = "not checked: the file's balances do not fit its lines";
     private const string Plain = "Date,Text,Amount (EUR)\n2026-03-02,Rent,-1200.00\n2026-03-03,Bus,-34.00\n";

@@ -33,7 +33,7 @@ public sealed class ControlTotalTests(Bookkeeper books) : IClassFixture<Bookkeep
         await books.RunAsync("account open expenses --asset EUR/2 --normal-side debit --overdraft unlimited");
         await books.RunAsync("account change expenses --debit-limit month=100.00 --caps-incoming");
         await books.SuggestAsync("bank", file);
-        await books.RunAsync($"{command} --dry-run", "bank", file, 0, "checked against");
+        await books.RunAsync($"{command} --dry-run", "bank", file, 0, command == "import" ? "sums agree" : "checked against");
 
         var run = await books.RunAsync(
             $"{command} --count-limits", "bank", file, 5, "not checked: 1 of the file's lines did not enter the ledger");

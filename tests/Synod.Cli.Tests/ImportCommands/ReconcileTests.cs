@@ -189,11 +189,10 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_import_warns_of_proposals_until_a_match_is_saved_and_then_refuses()
+    public async Task The_import_refuses_proposals_and_after_a_saved_match_also_lines_near_open_postings()
     {
-        await ExpectAsync("import", 5, "2 new, 0 already there, 2 refused", "Warning: 1 of the new lines");
-        await ExpectAsync("reconcile", 0, "d 2025-11-20 100.00 perhaps booked twice: line 4");
-        await ExpectAsync("reconcile --unmatch 4,5 --save", 5);
+        await ExpectAsync("import", 5, "1 new, 0 already there, 3 refused", "d matches this line");
+        await ExpectAsync("reconcile --unmatch 5 --save", 5);
 
         await ExpectAsync("import", 5, "0 new, 2 already there, 2 refused", "d matches this line", "e has no line yet", "reconcile --book");
         await ExpectAsync("import --allow-similar", 0, "2 new, 2 already there");

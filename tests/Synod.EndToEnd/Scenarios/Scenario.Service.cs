@@ -246,7 +246,7 @@ public partial class Scenario
             "since=2025-03-01",
         ];
 
-        await ImportAsync().Is(200, "new=3", "proposed=1", "refusedLines.*.problem=similar-transaction");
+        await ImportAsync().Is(200, "new=2", "refusedLines.*.problem=similar-transaction similar-transaction");
         await ImportAsync("allow-similar=true").Is(200, "new=4");
         await SaveAsync(await ReconcileAsync(choices).Is(200, "matches.*.rule=cleared reference fee hand booked"));
         await ReconcileAsync(choices).Is(200, "writes=[]", "statement.books=230", "openPostings=[]");

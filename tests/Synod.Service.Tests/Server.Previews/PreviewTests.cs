@@ -86,6 +86,23 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task It_compares_the_lines_and_the_balance_with_the_ledger_unless_it_is_told_not_to()
+    {
+        const string File = "Date,Text,Amount (EUR),Balance\n2026-03-02,Tea,-4.00,96.00\n2026-03-03,Bus,-2.00,94.00\n";
+        var first = await PreviewAsync(File);
+        (await _http.PostAsJsonAsync("/v1/ledgers/home/accounts", first["accounts"])).EnsureSuccessStatusCode();
+        var payment = JsonNode.Parse("""
+            {"id": "tea", "effectiveAt": "2026-03-01", "transfers": [{"debit": "expenses", "credit": "bank", "amount": "400"}]}
+            """);
+        (await _http.PostAsJsonAsync("/v1/ledgers/home/transactions", payment)).EnsureSuccessStatusCode();
+
+        var check = first["checks"]![0]!;
+        Assert.Equal((null, "9400", "-600"), ((string?)check["checkedBy"], (string?)check["bankBalance"], (string?)check["ledgerBalance"]));
+        Assert.Equal("similar-transaction", (string?)(await PreviewAsync(File))["refusedLines"]![0]!["problem"]);
+        Assert.Equal(2, (int)(await PreviewAsync(File, ("compare", "false")))["new"]!);
+    }
+
+    [Fact]
     public async Task A_question_comes_with_its_readings_and_is_answered_by_a_part()
     {
         var open = await PreviewAsync(Card);

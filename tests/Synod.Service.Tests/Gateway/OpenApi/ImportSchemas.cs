@@ -45,7 +45,8 @@ internal static class ImportSchemas
         schema.Format = (context.JsonPropertyInfo?.DeclaringType.Name, context.JsonPropertyInfo?.Name) switch
         {
             (nameof(PlannedAccount) or nameof(PlannedFields), "overdraft") => Formats.Of(Patterns.Overdraft),
-            (nameof(PlannedBalance), "balance") or (nameof(AccountCheck), "netChange") => Formats.Of(Patterns.Signed),
+            (nameof(PlannedBalance), "balance") => Formats.Of(Patterns.Signed),
+            (nameof(AccountCheck), "netChange" or "bankBalance" or "ledgerBalance") => Formats.Of(Patterns.Signed),
             (nameof(PlannedTransfer), "amount") => Formats.Of(Patterns.Amount),
             (nameof(PlannedTransaction) or nameof(PlannedFields), "effectiveAt") => Formats.Time,
             (nameof(ReconciledLine) or nameof(ReconciledPosting), "amount") => Formats.Of(Patterns.Signed),

@@ -1,0 +1,136 @@
+namespace Synod.Cli.Tests;
+
+/// <summary>An import books no line twice, takes none for another account's, and is checked only at the bank's balance.</summary>
+public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeeper>
+{
+    private const string Checked = "checked against the file's balances";
+    private const string Header = "Date,Text,Amount\n";
+    private const string Running = "Date,Text,Amount,Balance\n";
+    private const string Fee = "2025-11-28,Account fee,-9.00\n";
+    private const string Shared = "2025-11-05,Coffee,-3.50\n2025-11-10,Paper,-120.00\n";
+    private const string Early = Header + "2025-11-01,Rent,-800.00\n" + Shared;
+    private const string Late = Header + Shared + "2025-11-18,Power,-210.00\n";
+
+    [Fact]
+    public async Task A_line_with_the_amount_of_an_applications_posting_is_refused()
+    {
+        const string File = Header + "2025-11-14,Incoming transfer,49.00\n" + Fee;
+        await books.BeginAsync();
+        await books.PayAsync("top-up", 49, "2025-11-13");
+        await books.SuggestAsync("bank", File);
+
+        await books.RunAsync("import", "bank", File, 5, "1 new", "line 2: similar-transaction: top-up", "--allow-similar");
+
+        Assert.Equal(40, await books.BalanceAsync("bank"));
+    }
+
+    [Fact]
+    public async Task A_statement_of_another_bank_account_is_refused_until_it_has_its_own_account()
+    {
+        var savings = Swift("10020030/7654321", 500, "Interest");
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", savings);
+        await books.SuggestAsync("savings", savings);
+        await books.RunAsync("import", "bank", Swift("10020030/1234567", 1000, "Invoice"), 0, Checked);
+
+        await books.RunAsync("import", "bank", savings, 5, "0 new, 0 already there, 2 refused", "other-account", "7654321", "--account");
+        await books.RunAsync("import", "savings", savings, 0, "2 new", Checked);
+        await books.RunAsync("import", "bank", Swift("DE89100200300001234567", 1000, "Invoice"), 0, "2 already there");
+
+        Assert.Equal((991m, 491m), (await books.BalanceAsync("bank"), await books.BalanceAsync("savings")));
+    }
+
+    [Fact]
+    public async Task A_table_that_shares_only_a_fee_with_another_is_not_taken_for_the_same_account()
+    {
+        const string Savings = Header + "2025-11-14,Interest,500.00\n" + Fee;
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Savings);
+        await books.SuggestAsync("savings", Savings);
+        await books.RunAsync("import", "bank", Header + "2025-11-14,Invoice,1000.00\n" + Fee, 0);
+
+        await books.RunAsync("import", "bank", Savings, 5, "0 new, 0 already there, 2 refused", "other-account");
+        await books.RunAsync("import", "savings", Savings, 0, "2 new");
+
+        Assert.Equal((991m, 491m), (await books.BalanceAsync("bank"), await books.BalanceAsync("savings")));
+    }
+
+    [Theory]
+    [InlineData("giro", "--positive in")]
+    [InlineData("bank", "--positive out")]
+    public async Task A_new_download_under_a_corrected_mapping_does_not_book_the_shared_lines_again(string account, string answers)
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync(account, Early, answers);
+        await books.RunAsync("import", account, Early, 0, "3 new");
+        await books.SuggestAsync("bank", Late);
+
+        await books.RunAsync("import", "bank", Late, 5, "1 new, 0 already there, 2 refused", "another file brought this line");
+        await books.RunAsync("import undo", account, Early, 0, "3 undone");
+        await books.RunAsync("import", "bank", Late, 0, "2 new, 1 already there");
+
+        Assert.Equal(-333.50m, await books.BalanceAsync("bank"));
+    }
+
+    [Fact]
+    public async Task An_undo_warns_that_a_later_file_may_lose_shared_lines()
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Early);
+        await books.RunAsync("import", "bank", Early, 0);
+        await books.RunAsync("import", "bank", Late, 0, "1 new, 2 already there");
+
+        await books.RunAsync("import undo", "bank", Early, 0, "3 undone", "later files were imported into 'bank'");
+        await books.RunAsync("import", "bank", Late, 0, "2 new, 1 already there");
+
+        Assert.DoesNotContain("later files", (await books.RunAsync("import undo", "bank", Late, 0)).Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("import")]
+    [InlineData("import --net-change -25")]
+    public async Task A_file_after_a_gap_is_not_checked_until_the_gap_is_filled(string command)
+    {
+        const string First = Running + "2025-11-01,Rent,-800.00,200.00\n2025-11-02,Tea,-4.00,196.00\n";
+        const string Third = Running + "2025-11-20,Bus,-5.00,161.00\n2025-11-21,Book,-20.00,141.00\n";
+        await books.BeginAsync();
+        await books.PayAsync("opening", 1000, "2025-10-31");
+        await books.PayAsync("later", 7, "2025-11-22");
+        await books.SuggestAsync("bank", First);
+        await books.RunAsync("import", "bank", First, 0, Checked);
+
+        var run = await books.RunAsync(
+            command, "bank", Third, 0, "but on 2025-11-21 the ledger has 171.00 EUR and the bank 141.00 EUR. The difference is 30.00 EUR");
+
+        Assert.DoesNotContain("checked", run.Out, StringComparison.Ordinal);
+        await books.RunAsync("import", "bank", Running + "2025-11-10,Paper,-30.00,166.00\n", 0);
+        await books.RunAsync(command, "bank", Third, 0, "checked against");
+    }
+
+    [Theory]
+    [InlineData(Header + "2025-11-01,Opening balance,800.00\n2025-11-20,Rent,-700.00\n2025-11-30,Closing balance,100.00\n")]
+    [InlineData(":20:1\n:25:1\n:60F:C251101EUR800,00\n:61:2511201120D700,00NTRFNONREF\n:86:Rent\n:62F:C251130EUR100,00\n-\n")]
+    public async Task A_closing_balance_is_compared_with_the_ledger(string file)
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", file);
+
+        await books.RunAsync("import", "bank", file, 0, "the file's own sums agree, but", "The difference is 800.00 EUR");
+        await books.PayAsync("opening", 800, "2025-10-31");
+        await books.RunAsync("import", "bank", file, 0, Checked);
+    }
+
+    [Theory]
+    [InlineData("10020030/1234567", "DE89 1002 0030 0001 2345 67", true)]
+    [InlineData("XXXX4567", "0001234567", true)]
+    [InlineData("Main", "MAIN", true)]
+    [InlineData("Main", "Savings", false)]
+    [InlineData("1234567/01", "1234567/02", false)]
+    [InlineData("DE89100200300001234567", "DE12100200300007654321", false)]
+    public void The_number_of_a_bank_account_is_recognized_in_another_format(string one, string other, bool areAlike) =>
+        Assert.Equal(areAlike, Synod.Import.BankAccountNumbers.AreAlike(one, other));
+
+    private static string Swift(string number, int euros, string text) =>
+        $":20:1\n:25:{number}\n:28C:11/1\n:60F:C251101EUR0,00\n:61:2511141114C{euros},00NTRFNONREF\n:86:{text}\n"
+        + $":61:2511281128D9,00NCHGNONREF\n:86:Account fee\n:62F:C251130EUR{euros - 9},00\n-\n";
+}
