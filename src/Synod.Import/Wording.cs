@@ -8,6 +8,9 @@ internal static class Wording
 {
     private static readonly AsyncLocal<bool> IsForForm = new();
 
+    /// <summary>The advice to let Synod find a mapping anew, as a clause.</summary>
+    public static string SuggestAgain => Of(cli: "run --suggest on this file", form: "choose this file again without a mapping");
+
     /// <summary>The text for the present reader.</summary>
     /// <param name="cli">It may name options and commands.</param>
     /// <param name="form">It names the console's fields and buttons, and no option.</param>

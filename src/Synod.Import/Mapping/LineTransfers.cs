@@ -159,7 +159,11 @@ internal sealed class StatementTransfers(
                 return null;
             }
 
-            taken = fee.Net is not null && change != gross ? -taken : taken;
+            if (fee.Net is not null && change != gross)
+            {
+                taken = -taken;
+            }
+
             if (!taken.IsZero)
             {
                 if (!accounts.TryName(fee.To, line, out var collector, out problem))
@@ -265,7 +269,7 @@ internal sealed class StatementTransfers(
             if (fee.Document.Taken == FeeDocument.Unknown && !part.IsZero)
             {
                 problem = $"{column}: the mapping does not say whether '{line[column]}' moves money in addition to the amount: "
-                    + "run --suggest on this file";
+                    + Wording.SuggestAgain;
                 return false;
             }
 

@@ -32,7 +32,7 @@ internal sealed class UnreadAmounts((string Name, int At)[] unread, IReadOnlySet
     /// <summary>Why a line that is zero by its mapping is refused; null if it has no amount, or several that may cancel out.</summary>
     public string? Problem(TableRow line) =>
         unread.Where(column => HasAmount(line, column.At)).ToArray() is [var (name, at)] && !describing.Contains(at)
-            ? $"{name}: '{line.Fields[at]}' is the line's only amount, and the mapping does not read it: run --suggest on this file"
+            ? $"{name}: '{line.Fields[at]}' is the line's only amount, and the mapping does not read it: {Wording.SuggestAgain}"
             : null;
 
     private static bool MayBeAmount(ColumnName name) => !name.IsKnown || (!name.IsBesideTheMoney && !name.Is(ColumnRole.Number)

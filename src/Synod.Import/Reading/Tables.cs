@@ -69,7 +69,11 @@ internal static partial class Tables
         {
             if (names is not null)
             {
-                header = IsLine(row) ? names : header;
+                if (IsLine(row))
+                {
+                    header = names;
+                }
+
                 yield return (names, header);
             }
 

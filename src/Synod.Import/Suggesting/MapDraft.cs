@@ -120,6 +120,14 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             Questions = [.. questions, .. suggestion.Questions],
         };
 
+        return AddRemarks(suggestion, document);
+
+        bool IsOfFees(AccountDocument account) => account != document.Accounts[0] && account.Match is Fees or Fees + ":*";
+    }
+
+    private Suggestion AddRemarks(Suggestion suggestion, MapDocument2 document)
+    {
+        var transaction = document.Transaction;
         if (RemarkOnNumbers(document) is { } remark)
         {
             suggestion = suggestion.With("transaction.amount", remark);
@@ -142,8 +150,6 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             "transaction.id",
             "The lines have no id, so equal lines are numbered: "
             + "two equal payments both count, and a line that is imported again counts once.");
-
-        bool IsOfFees(AccountDocument account) => account != document.Accounts[0] && account.Match is Fees or Fees + ":*";
     }
 
     // Renames a column whose name is too long for a metadata key (64 bytes), or is the key of the file's id.

@@ -43,7 +43,7 @@ internal sealed class MapFaults(ImportMap map, StatementTransfers transfers, IRe
             && !TableColumns.Find(header, explained, out _).Values.Contains(at) ? at : null;
     }
 
-    private static Finding Doubt(string fact, string column) => new(
+    private static Finding Suspect(string fact, string column) => new(
         fact, "correct that, or if it is right, add \"confirmed\": true to the mapping", "Is that right?",
         (AnswerOption.Unrelated, column));
 
@@ -55,23 +55,23 @@ internal sealed class MapFaults(ImportMap map, StatementTransfers transfers, IRe
         var added = transfers.Fees.Where(fee => fee.Columns.Count > 1).SelectMany(fee => fee.Columns);
         if (added.Where(column => new ColumnName(column).IsTotal).ToArray() is [var total])
         {
-            yield return Doubt($"the mapping adds '{total}' to other fees, and counts them twice if it is their total", total);
+            yield return Suspect($"the mapping adds '{total}' to other fees, and counts them twice if it is their total", total);
         }
 
         if (map.Currency is { } currency && new ColumnName(currency).IsOfCharge
             && !transfers.AmountColumns.Any(column => new ColumnName(column).IsOfCharge))
         {
-            yield return Doubt($"the mapping takes '{currency}' for the currency of the amounts", currency);
+            yield return Suspect($"the mapping takes '{currency}' for the currency of the amounts", currency);
         }
         else if (transfers.Fees.Any(fee => fee.Currencies.Count == 0 && new ColumnName(fee.Columns[0]).Is(ColumnRole.Fee))
             && header.FirstOrDefault(IsCurrencyOfFee) is { } unread && !transfers.Columns.Contains(unread))
         {
-            yield return Doubt($"the mapping does not read '{unread}', so it takes every fee to be in its line's currency", unread);
+            yield return Suspect($"the mapping does not read '{unread}', so it takes every fee to be in its line's currency", unread);
         }
 
         foreach (var column in map.Status.Select(status => status.Column).Where(column => new ColumnName(column).IsOtherStatus))
         {
-            yield return Doubt($"the mapping leaves out lines by '{column}', which may be the status of something else", column);
+            yield return Suspect($"the mapping leaves out lines by '{column}', which may be the status of something else", column);
         }
     }
 }

@@ -28,18 +28,13 @@ internal sealed record Finding(string Fact, string Remedy, string Question, para
         "list that value under 'booked', 'in' or 'out' in the mapping's 'kinds', or leave such lines out with 'ignore'",
         "Are such lines booked as they are read, always incoming, always outgoing, or left out?",
         (AnswerOption.Booked, value), (AnswerOption.In, value), (AnswerOption.Out, value), (AnswerOption.NotBooked, value));
-
-    public OpenQuestion ToQuestion() => new(
-        $"{char.ToUpperInvariant(Fact[0])}{Fact[1..]}. {Question} "
-        + $"Say {string.Join(" or ", Answers.Select(answer => SuggestAnswers.Typed(answer.Option, answer.Value)))}.",
-        [.. Answers.Select(answer => new OpenReading(answer.Option.Name, answer.Value, null))]);
 }
 
 /// <summary>A mapping does not account for the whole file.</summary>
 internal sealed class UnaccountedException(IReadOnlyList<Finding> findings) : FormatException(
     "the mapping does not account for the whole file, so nothing was sent.\n"
     + string.Concat(findings.Select(finding => $"  - {finding.Fact}: {finding.Remedy}\n"))
-    + "Change the mapping, or run --suggest on this file and answer its questions")
+    + $"Change the mapping, or {Wording.SuggestAgain} and answer its questions")
 {
     public IReadOnlyList<Finding> Findings => findings;
 }
