@@ -43,7 +43,9 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
         var dryRun = JsonNode.Parse((await CliRun.Of(["import", file, "--map", map, "--dry-run", "--json"], CliRun.NoNetwork)).Out)!;
         var mapping = await File.ReadAllTextAsync(map);
 
-        foreach (var preview in (JsonNode[])[await PreviewAsync(text), await PreviewAsync(text, ("mapping", mapping))])
+        // A dry run does not read the ledger.
+        var alone = ("compare", "false");
+        foreach (var preview in (JsonNode[])[await PreviewAsync(text, alone), await PreviewAsync(text, alone, ("mapping", mapping))])
         {
             Assert.Equal(mapping, (string?)preview["mapping"]);
             Assert.All(
