@@ -68,7 +68,7 @@ internal sealed class PreviewWriter(
     /// <exception cref="FormatException">It is not a table of transactions.</exception>
     public async Task<IReadOnlyList<Stream>> WriteAsync(SuggestAnswers answers, DateTimeOffset today)
     {
-        var found = await Suggester.SuggestAsync(file, answers, today, scratch, figures);
+        var found = await Suggester.SuggestAsync(file, answers, today, scratch, SuggestionProof.NetChangeIn(figures));
         var (suggestion, rehearsal) = await Rehearsal.TryAsync(found, RunAsync);
         suggestion = suggestion.ConfirmedBy(rehearsal, HasYes);
         return Parts(MapText.Write(suggestion), suggestion.Questions, suggestion.Remarks, rehearsal);

@@ -58,7 +58,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
     public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
         StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Choices? figures = null)
     {
-        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch, figures);
+        var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch, SuggestionProof.NetChangeIn(figures));
         return await TryAsync(suggestion, map => RunAsync(map, file, scratch, LedgerCalendar.OfUtc, new ImportTally(), new DryRun()));
     }
 

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Synod.Import;
 
 /// <summary>Tries a mapping on the first rows of its table.</summary>
-/// <param name="netChange">The sum of the lines, as a person typed it; null for none.</param>
-internal sealed class MapTrial(StatementColumns columns, string? netChange, CancellationToken cancellationToken)
+/// <param name="netChange">The sum of the lines in an asset, as a person gave it; null for none.</param>
+internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>? netChange, CancellationToken cancellationToken)
 {
     /// <summary>The result of <see cref="EvidenceAsync"/> if most balances do not fit.</summary>
     public const int Refuted = -1;
@@ -39,13 +39,12 @@ internal sealed class MapTrial(StatementColumns columns, string? netChange, Canc
     // People give a card's debt with either sign, so the figure does not say what a positive amount means.
     private async Task<bool> FitsNetChangeAsync(MapDocument2 document)
     {
-        if (netChange is null || netChange.Contains('=', StringComparison.Ordinal) || !Table.IsSampleAll
-            || document.Assets is not [not MapVersion2.Open and var asset])
+        if (netChange is null || !Table.IsSampleAll || document.Assets is not [not MapVersion2.Open and var asset])
         {
             return false;
         }
 
-        var figure = TypedFigure.Read(ControlTotals.NetChange, netChange, Asset.Parse(asset));
+        var figure = netChange(Asset.Parse(asset));
         var sum = await ReadAsync(document).AggregateAsync(BigInteger.Zero, (total, row) => total + row.Change, cancellationToken);
         return !figure.IsZero && (sum == figure || (sum == -figure && document.Transaction.Amount is { Direction: null, In: null }));
     }

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace Synod.Import;
 
 /// <summary>
@@ -9,10 +11,10 @@ internal static class Suggester
     /// <param name="answers">The user's answers.</param>
     /// <param name="today">Decides the century of years of two digits.</param>
     /// <param name="scratch">Room for the ids of a long file.</param>
-    /// <param name="figures">The control totals, of which a net change can settle doubts; null for none.</param>
+    /// <param name="netChange">The sum of the lines in an asset, which can settle doubts; null if nobody gave it.</param>
     /// <exception cref="FormatException">It is not a table of transactions; the message says what it is.</exception>
     public static async Task<Suggestion> SuggestAsync(
-        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Choices? figures = null)
+        StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Func<Asset, BigInteger>? netChange = null)
     {
         if (file.Kind.Format is not { } format)
         {
@@ -27,7 +29,7 @@ internal static class Suggester
         var table = await StudiedTable.ReadAsync(guess, dates, new LineIds(scratch));
         var columns = new StatementColumns(table, answers, isOfStatementFormat: format is not ("csv" or "xlsx"));
         var draft = new MapDraft(answers, columns, new FileDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
-        var trial = new MapTrial(columns, figures?.Of(ControlTotals.NetChange), file.Cancel);
+        var trial = new MapTrial(columns, netChange, file.Cancel);
         var suggestion = await JournalGuess.FindAsync(draft, columns, trial)
             ?? await new Inquiry(answers, trial).ConcludeAsync(draft.Statements(), draft.OtherStatements());
         suggestion = draft.Finish(suggestion).Asking(otherTables);

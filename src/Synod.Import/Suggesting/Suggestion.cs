@@ -86,15 +86,6 @@ internal sealed record Suggestion(
         Questions = [.. findings.Select(OpenQuestion.Of), .. Questions],
     };
 
-    /// <summary>A copy that is confirmed if a dry run proves it or a person says yes, and that asks for one of these otherwise.</summary>
-    /// <param name="run">The dry run; null if a question is open.</param>
-    public Suggestion ConfirmedBy(Rehearsal? run, bool hasYes) => run switch
-    {
-        null => this,
-        { Confirmation: { } question } when !hasYes => this with { Questions = [question] },
-        _ => this with { Document = Document with { Confirmed = true } },
-    };
-
     /// <summary>A copy without the column of balances, which most lines do not fit.</summary>
     public Suggestion WithoutBalance() =>
         (this with { Document = Document with { Transaction = Document.Transaction with { Balance = null } } })

@@ -61,7 +61,7 @@ internal static class Verdicts
             FailureKind.Lasting,
             $"it was set back, and lacks a commit that {CommitMemory.FileName} in --data remembers. Without --data, that file is in the "
             + $"folder beside the signing key. If another server has all commits, use that one. {Recover} "
-            + "If you are sure that no vote was lost, stop this process, delete that file, "
+            + $"If you are sure that no vote was lost, stop this process, delete {CommitMemory.FileName}, "
             + "and run 'synod store confirm --nothing-lost --store URL'."),
         "standby" => new(FailureKind.Outage, "it is a read-only standby. Name the primary, or all hosts."),
         "version" => new(FailureKind.Lasting, "its schema has another version than 1. Use the version of Synod that wrote it."),

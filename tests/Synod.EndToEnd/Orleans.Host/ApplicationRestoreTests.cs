@@ -178,7 +178,8 @@ public sealed class ApplicationRestoreTests : IDisposable
         await UseShopAsync(OptionsOf(server), async app =>
         {
             // Each run adds far fewer blocks than the one before, so that it gets a segment of its own.
-            foreach (var count in new[] { 25, 5, 1 })
+            int[] counts = [25, 5, 1];
+            foreach (var count in counts)
             {
                 for (var number = 0; number < count; number++)
                 {

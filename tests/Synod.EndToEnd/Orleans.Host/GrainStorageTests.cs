@@ -254,7 +254,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
         await StartAsync(kind);
         var note = new Note();
         await _place.PrepareAsync(Service, note, Assert.Fail, default);
-        await Task.WhenAll(Enumerable.Range(0, 200).Select(number => WriteAsync(Wallet($"{number}"), new([]), "saved")));
+        await Parallel.ForAsync(0, 200, async (number, _) => await WriteAsync(Wallet($"{number}"), new([]), "saved"));
         List<GrainRow> rows = [];
         await _place.ReadAsync(Service, rows.Add, default);
         await _server.DropGrainTablesAsync();
