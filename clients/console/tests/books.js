@@ -105,7 +105,7 @@ promise('each difference goes to the account that was typed for it, and a review
 });
 
 promise('a line that another tab has matched is not booked, before or after the review', async ({ visit }) => {
-  const shop = await newShop('two-tabs');
+  const shop = await newShop('three-tabs');
   const users = [];
   for (let tab = 0; tab < 3; tab++) {
     const [, user] = await reconciling(visit, shop);

@@ -170,6 +170,9 @@ public class JsonTests
             """,
         [typeof(NotedFollower)] = $$"""{"address":"http://copy","answers":true,"newestBlock":"{{Time}}"}""",
         [typeof(TimelineDetails)] = $$"""{"id":"7c41e0a9","began":"{{Time}}","keptEntries":[40]}""",
+        [typeof(LedgerHistory)] = $$"""
+            {"createdAt":"{{Time}}","timelines":[{"id":"7c41e0a9","began":"{{Time}}","keptEntries":[40]}]}
+            """,
         [typeof(CopiesDetails)] = """{"surviveALoss":true,"verdict":"v"}""",
         [typeof(SleepDetails)] = """{"awake":2,"asleep":300,"overdue":1,"sweptKey":"7c41e0a9"}""",
         [typeof(ProcessDetails)] = Process,

@@ -20,9 +20,8 @@ public class ServiceArgumentsTests
         var (arguments, parsed) = Parse("", null);
 
         Assert.Equal(new Options(), arguments.Read(parsed, new Options()));
-        Assert.Equal(
-            "--first-key",
-            Assert.Single(arguments.All, option => option.Description?.Contains("SYNOD_", StringComparison.Ordinal) == true).Name);
+        var withVariables = arguments.All.Where(option => option.Description?.Contains("SYNOD_", StringComparison.Ordinal) == true);
+        Assert.Equal(["--first-key", "--must-exist"], withVariables.Select(option => option.Name));
     }
 
     [Fact]
