@@ -103,7 +103,8 @@ promise('no change of an account overwrites the limits that someone else has set
     };
     await read(page, ada);
     await review();
-    await open.send('PATCH', ada, { debitLimits: [{ per: 'day', amount: `${5000 + i}` }] });
+    const removeLimits = action === 'Freeze' ? ['month'] : [];
+    await open.send('PATCH', ada, { debitLimits: [{ per: 'day', amount: `${5000 + i}` }], removeLimits });
     has(await user.confirm(label), 'Nothing was changed.');
     assert.deepEqual(await limits(), [`day ${5000 + i} ${i}`]);
 

@@ -202,7 +202,7 @@ public class CrossShardLimitTests
         Assert.Equal("0", await UsedAsync(bank));
         await bank.SubmitAsync(Pay("paid", null, (Agent, Near, 95)));
 
-        Assert.Equal(["90"], await WarningsAsync(bank));
+        Assert.Equal(["90", "95"], await WarningsAsync(bank));
     }
 
     [Fact]

@@ -58,9 +58,9 @@ public class PagesTests
     }
 
     [Theory]
-    [InlineData(1, "r-1")]
-    [InlineData(100_000, "")]
-    public async Task A_reservation_that_ended_long_ago_is_left_out_of_later_pages_of_open_ones(int payments, string rest)
+    [InlineData(1)]
+    [InlineData(100_000)]
+    public async Task A_reservation_that_has_ended_since_the_first_page_stays_in_later_pages_of_open_ones(int payments)
     {
         const int AtOnce = 20_000;
         await using var machine = new Machine();
@@ -76,7 +76,7 @@ public class PagesTests
 
         var left = await page.Next!(10);
 
-        Assert.Equal(rest, string.Concat(left.Lines.Select(line => line.Id)));
+        Assert.Equal("r-1", string.Concat(left.Lines.Select(line => line.Id)));
     }
 
     private static async Task<Line[]> ReadAsync(PageReader first, int limit, Func<Task> meanwhile)

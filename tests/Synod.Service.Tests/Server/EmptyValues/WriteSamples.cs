@@ -66,6 +66,12 @@ internal static class WriteSamples
             {'revision': 0, 'rules': [{'accounts': 'c:*', 'asset': 'EUR/2', 'normalSide': 'credit', 'overdraft': '5', 'with': ['bank'],
                                        'debitLimits': [{{Limit}}]}]}
             """),
+        new("SetChart", """
+            {'rules': [{'accounts': '*'}],
+             'declare': {'version': 1, 'fingerprint': 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa', 'allowsEdits': true,
+                         'replaces': ['bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb']}}
+            """),
+        new("SetChart", "{'rules': [{'accounts': '*'}], 'release': true}"),
         new("ChangeGrant", "{'expiresAt': 'now', 'account': 'bob'}", "gift"),
         new("CreateWebhook", "{'url': '@', 'prefix': 'x', 'kinds': ['posted'], 'receipts': true, 'balances': true, 'crosses': '5'}", "new"),
         new("ChangeWebhook", "{'url': '@/other'}", "hook"),
