@@ -134,7 +134,7 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
     {
         var (file, texts) = (BankFormats.Of(format, format == "ofx" ? "<NAME>B-51" : "B-51").Replace("107", "148"), old.Split('|'));
         file = texts.Skip(1).Aggregate(file.Replace(texts[0], later), (text, gone) => text.Replace(gone, ""));
-        await PayAroundMarchAsync(file, answers: format == "csv" ? "--gaps allow" : "");
+        await PayAroundMarchAsync(file, answers: format == "csv" ? "--positive in --gaps allow" : "--positive in");
 
         await books.RunAsync("reconcile", "bank", file, null, end, "0 open postings", "its balance is of 2025-05-08");
         await books.RunAsync("reconcile --closing-balance 107", "bank", file, 0, end, "0 open postings");
@@ -181,11 +181,11 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
     private static string March(string lines) =>
         Header + string.Concat(lines.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(line => $"2025-03-{line}\n"));
 
-    private async Task PayAroundMarchAsync(string file, string opened = "2025-02-01", string answers = "")
+    private async Task PayAroundMarchAsync(string file, string opened = "2025-02-01", string answers = "--positive in")
     {
         await books.PayAsync("opening", 100, opened);
         await books.PayAsync("B-51", 7, "2025-03-18");
         await books.PayAsync("april", 41, "2025-04-16");
-        await books.SuggestAsync("bank", file, $"--positive in {answers}");
+        await books.SuggestAsync("bank", file, answers);
     }
 }
