@@ -189,7 +189,7 @@ public partial class Scenario
         var suggested = await PreviewAsync(
             File, "account=my:bank", "accounts=none", "asset=USD", "dates=dmy", "encoding=utf-8", "amount=Amount", "positive=in", "in=Up",
             "out=Down", "fee=extra", "booked=Fine", "not-booked=Nope", "deduct=Tip", "add=Rebate", "unrelated=Discount",
-            "units=major", "category=rent=rents")
+            "units=major", "category=rent=rents", "outgoing=gross", "skip=Notes", "gaps=refuse", "zone=IST=+05:30")
             .Is(200, "questions=[]", "transactions.0.transfers.*.credit=rents my:bank my:bank income");
 
         await PreviewAsync(File, "mapping=" + suggested["mapping"]).Is(200, "transactions=" + suggested["transactions"]);
