@@ -1,6 +1,6 @@
 namespace Synod.Client;
 
-/// <summary>What a declaration does with a ledger's chart (docs/operate/tenants.md, "Change the chart").</summary>
+/// <summary>The effect of a declaration on a ledger's chart (docs/operate/tenants.md, "Change the chart").</summary>
 internal abstract record ChartPlan
 {
     /// <param name="ledger">A declaration with a chart.</param>

@@ -66,7 +66,7 @@ internal enum GrainTable
     Reminders,
 }
 
-/// <summary>What a table of a grain storage has of one service.</summary>
+/// <summary>The data of one service that a table of the grain storage holds.</summary>
 internal enum TableContent
 {
     /// <summary>The table is missing, or has neither the service's mark nor its rows.</summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Synod.Import.Tests;
 
-/// <summary>A mapping accounts for the whole file. What it lacks is a question for a new mapping, and stops a later file.</summary>
+/// <summary>A mapping accounts for the whole file. An unread part raises a question for a new mapping, and stops a later import.</summary>
 public sealed class WholeFileTests
 {
     private const string Wallet = """
