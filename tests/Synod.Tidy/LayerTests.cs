@@ -50,7 +50,6 @@ public class LayerTests
         ["Notes/VerifierKey -> Consortium/MembersSignature"] = "the signature of that key consists of the members' signatures",
         ["Shards/ShardGrain -> Silos/SiloFencing"] = "a shard takes no command before its silo knows that it is not fenced",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
-        ["Ports/ShardTracing -> Shards/PendingBlock"] = "the trace of a block is linked to the callers whose commands are in it",
     };
 
     [Fact]

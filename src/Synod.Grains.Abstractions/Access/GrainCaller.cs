@@ -55,7 +55,8 @@ public sealed class GrainCaller
     /// <inheritdoc/>
     public override string ToString() => IsUser ? $"user '{Name}'" : $"key '{Name}'";
 
-    internal static GrainCaller Of(AccessKey key) => new(key.Name, isUser: false, TextsOf(key.May), key.Author);
+    internal static GrainCaller OfKey(string name, IEnumerable<Permission> may, AuthorId author) =>
+        new(name, isUser: false, TextsOf(may), author);
 
     internal static GrainCaller OfUser(string subject, IEnumerable<Permission> may, AuthorId author) =>
         new(subject, isUser: true, TextsOf(may), author);

@@ -61,6 +61,8 @@ internal sealed class GrainAccess(
             : Admit(context, callers, sent, rule);
     }
 
+    private static GrainCaller CallerOf(AccessKey key) => GrainCaller.OfKey(key.Name, key.May, key.Author);
+
     private static Task InvokeFor(AuthorId author, IIncomingGrainCallContext context) =>
         author == Authorship.Current ? context.Invoke() : InvokeForAsync(author, context);
 
@@ -135,7 +137,7 @@ internal sealed class GrainAccess(
     {
         if (!options.Value.RequiresKey)
         {
-            return callers.FindKey(sent) is { } known ? GrainCaller.Of(known) : null;
+            return callers.FindKey(sent) is { } known ? CallerOf(known) : null;
         }
 
         if (callers.RequireKey(sent) is not { } key)
@@ -144,7 +146,7 @@ internal sealed class GrainAccess(
         }
 
         GrainPermissions.RequireForApplication(key, context);
-        return GrainCaller.Of(key);
+        return CallerOf(key);
     }
 
     private async Task DeliverAsync(IIncomingGrainCallContext context)

@@ -155,7 +155,7 @@ internal sealed class KeyLogRepair(IReadOnlyList<ISlotStore?> acceptors, IEntrop
     // Write to all acceptors, including undamaged ones, since they may have voted for a value that was not chosen.
     private async Task WriteAsync(LogSlot slot, string recovered)
     {
-        var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
+        var ballot = new Ballot(Ballot.AboveAllRounds, ProposerIds.Draw(entropy));
         var state = new SlotState(ballot, new Vote(ballot, slot.Value ?? ReplicatedValue.ValueOf(recovered, set: 0, entropy)));
         foreach (var record in slot.Records)
         {

@@ -30,7 +30,7 @@ public sealed partial class ClusterNode(
 
     // A random id of this process, which is part of each cursor that HeardAfter returns. The cursor's counter restarts with each process,
     // so a cursor from an earlier process must be recognized.
-    private readonly string _process = Shard.DrawProposerId(entropy).Value.ToString("x", CultureInfo.InvariantCulture);
+    private readonly string _process = ProposerIds.Draw(entropy).Value.ToString("x", CultureInfo.InvariantCulture);
     private readonly SemaphoreSlim _descriptionGate = new(1);
     private readonly SemaphoreSlim _notesGate = new(1);
 

@@ -99,7 +99,7 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
 
         // The local acceptor has promised a higher ballot and would reject the copied vote, so run a new round above that promise. This
         // happens to a leader's own acceptor while its node is cut off from the others.
-        var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), acceptors.Count);
+        var proposer = new SlotProposer(slot, ProposerIds.Draw(entropy), acceptors.Count);
         proposer.Observe(state.Promised);
         return Count((await acceptors.ProposeAgainAsync(proposer, value => value, cancellationToken))?.GetValueOrDefault(number));
     }

@@ -33,17 +33,19 @@ public static class ShardTracing
             : null;
 
     /// <summary>Starts the span for deciding a block; null if none of its callers is traced.</summary>
-    internal static Activity? StartBlock(ShardKey shard, PendingBlock block)
+    /// <param name="callers">The activities of the traced callers whose commands are in the block.</param>
+    /// <param name="commands">The number of its commands.</param>
+    internal static Activity? StartBlock(ShardKey shard, IEnumerable<Activity> callers, int commands)
     {
         if (!Source.HasListeners())
         {
             return null;
         }
 
-        var callers = block.Taken.Select(t => t.Source.Caller).OfType<Activity>().Select(a => a.Context).Distinct().ToArray();
-        return callers.Length == 0 ? null : Source
-            .StartActivity("block", ActivityKind.Internal, callers[0], links: callers.Skip(1).Select(other => new ActivityLink(other)))
-            ?.SetTag("synod.shard", shard.ToString()).SetTag("synod.commands", block.Count);
+        var parents = callers.Select(caller => caller.Context).Distinct().ToArray();
+        return parents.Length == 0 ? null : Source
+            .StartActivity("block", ActivityKind.Internal, parents[0], links: parents.Skip(1).Select(other => new ActivityLink(other)))
+            ?.SetTag("synod.shard", shard.ToString()).SetTag("synod.commands", commands);
     }
 
     /// <summary>Starts the span of an acceptor's vote on a traced block.</summary>

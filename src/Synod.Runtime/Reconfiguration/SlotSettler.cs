@@ -249,7 +249,7 @@ internal sealed class SlotSettler(
 
     private async Task AttemptAsync(Slot slot, (ulong Slot, Hash256? Hash) last, CancellationToken cancellationToken)
     {
-        var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), _old.Length);
+        var proposer = new SlotProposer(slot, ProposerIds.Draw(entropy), _old.Length);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var (answers, _) = await Open(Both).OfferAsync(proposer.Prepare(), _next.Except(_old), AreEnough, cancellationToken);

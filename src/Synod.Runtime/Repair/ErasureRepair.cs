@@ -92,7 +92,7 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
         }
 
         var acceptors = AcceptorsOf(erasure);
-        var proposer = new SlotProposer(new Slot(erasure.Slot), Shard.DrawProposerId(entropy), acceptors.Count);
+        var proposer = new SlotProposer(new Slot(erasure.Slot), ProposerIds.Draw(entropy), acceptors.Count);
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
             var answers = await acceptors.ProposeAgainAsync(proposer, Erase, stop);

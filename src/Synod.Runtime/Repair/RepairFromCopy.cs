@@ -259,7 +259,7 @@ internal sealed class RepairFromCopy(
     {
         // A damaged record's promise is unknown. Promising a round above all ordinary ones rejects every delayed request that the lost
         // promise would have rejected.
-        var ballot = new Ballot(Ballot.AboveAllRounds, Shard.DrawProposerId(entropy));
+        var ballot = new Ballot(Ballot.AboveAllRounds, ProposerIds.Draw(entropy));
         foreach (var record in records)
         {
             // The write is conditional. If it fails, a running server has rewritten the record meanwhile, and it is left alone.

@@ -99,7 +99,7 @@ internal sealed class SlotRepair(
                     return RepairOutcome.Postponed;
                 }
 
-                var proposer = new SlotProposer(slot, Shard.DrawProposerId(entropy), others.Count);
+                var proposer = new SlotProposer(slot, ProposerIds.Draw(entropy), others.Count);
                 proposer.Observe(states.Append(state).Max(one => one?.Promised ?? Ballot.None));
                 await others.ProposeAgainAsync(proposer, value => value, cancellationToken);
                 states = await ValueSlots.StatesAsync(others, slot, cancellationToken);

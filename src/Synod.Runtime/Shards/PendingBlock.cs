@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -27,6 +29,9 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
 
     /// <summary>The commands that were taken from the mailbox for this block, grouped by submission.</summary>
     public IReadOnlyList<TakenCommands> Taken => taken;
+
+    /// <summary>The activities of the callers that are traced.</summary>
+    public IEnumerable<Activity> TracedCallers => taken.Select(commands => commands.Source.Caller).OfType<Activity>();
 
     /// <summary>How many commands there are.</summary>
     public int Count { get; } = taken.Sum(t => t.Count);

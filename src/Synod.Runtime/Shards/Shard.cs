@@ -1,6 +1,4 @@
-using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
-using Synod.Consensus;
 
 namespace Synod.Runtime;
 
@@ -133,22 +131,6 @@ public sealed partial class Shard : IShard
     /// <summary>Returns a list with the same result for each command.</summary>
     internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
         new([.. commands.Select(_ => result)]);
-
-    // Draws a random Paxos proposer id. Each start of a shard needs a new one. Otherwise a restarted process could use one ballot for two
-    // different values.
-    internal static ProposerId DrawProposerId(IEntropy entropy)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        ProposerId id;
-        do
-        {
-            entropy.Fill(bytes);
-            id = new ProposerId(BinaryPrimitives.ReadUInt128BigEndian(bytes));
-        }
-        while (id == ProposerId.Nobody);
-
-        return id;
-    }
 
     /// <returns>True if a new incarnation is in place; false if the shard was drained, cancelled or stopped first.</returns>
     private async ValueTask<bool> TryReplaceAsync(CancellationToken cancellationToken)

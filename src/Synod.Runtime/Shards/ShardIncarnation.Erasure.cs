@@ -177,7 +177,7 @@ internal sealed partial class ShardIncarnation
             block.Key.Height, block.Key.Hash, Read(state => _acceptors.NamedIn(state, block.Key.FirstIndex)), block.Value))];
         try
         {
-            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => Shard.DrawProposerId(_ports.Entropy));
+            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => ProposerIds.Draw(_ports.Entropy));
         }
         finally
         {

@@ -300,7 +300,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         return new PaxosRole(this, parts, proposer, pauses);
     }
 
-    private byte[]? FindMembersDecision(ulong height) => ((MemberRole)Role).FindDecision(height);
+    private byte[]? FindMembersDecision(ulong height) => Role.FindDecision(height);
 
     private void ThrowIfInvalid(Command command)
     {

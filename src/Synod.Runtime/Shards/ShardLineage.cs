@@ -46,7 +46,7 @@ internal sealed class ShardLineage(ShardPorts ports)
             return new ProposerId(first.Value + ++_laterProposers);
         }
 
-        _firstProposer = Shard.DrawProposerId(ports.Entropy);
+        _firstProposer = ProposerIds.Draw(ports.Entropy);
         return _firstProposer.Value;
     }
 

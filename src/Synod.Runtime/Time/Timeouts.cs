@@ -9,8 +9,6 @@ namespace Synod.Runtime;
 /// </remarks>
 public static class Timeouts
 {
-    private static readonly bool AreLifted = AppContext.TryGetSwitch("Synod.Tests.LiftTimeouts", out var isOn) && isOn;
-
     /// <summary>The timeout for one request to an acceptor, or to the node that hosts the acceptor.</summary>
     public static TimeSpan Acceptor => Seconds(5);
 
@@ -106,11 +104,6 @@ public static class Timeouts
     public static TimeSpan SiloReport => Seconds(0.5);
 
     /// <summary>
-    /// The timeout for a client application's readiness probe of a node. A node that is ready answers within <see cref="SiloReport"/>.
-    /// </summary>
-    public static TimeSpan MachineProbe => Seconds(1);
-
-    /// <summary>
     /// The timeout for reading the record of the last backup. It lets a status request finish even while the storage hangs.
     /// </summary>
     public static TimeSpan BackupNote => Seconds(5);
@@ -156,6 +149,5 @@ public static class Timeouts
     /// </summary>
     public static TimeSpan DisplayLookUp => Seconds(5);
 
-    // A disabled timeout is one day and not infinite, because callers add and compare timeouts, and Timeout.InfiniteTimeSpan is negative.
-    private static TimeSpan Seconds(double seconds) => AreLifted ? TimeSpan.FromDays(1) : TimeSpan.FromSeconds(seconds);
+    private static TimeSpan Seconds(double seconds) => ClientTimeouts.Seconds(seconds);
 }

@@ -88,7 +88,7 @@ internal sealed class ValueSlots(IEntropy entropy, TimeProvider time)
         }
     }
 
-    private SlotProposer NewProposer(AcceptorSet acceptors, Slot slot) => new(slot, Shard.DrawProposerId(entropy), acceptors.Count);
+    private SlotProposer NewProposer(AcceptorSet acceptors, Slot slot) => new(slot, ProposerIds.Draw(entropy), acceptors.Count);
 
     // Randomized exponential backoff, up to about a second, so that two proposers stop preempting each other.
     private Task PauseAsync(int attempt, CancellationToken cancellationToken)

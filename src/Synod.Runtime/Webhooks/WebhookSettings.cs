@@ -13,9 +13,6 @@ namespace Synod.Runtime;
 /// </summary>
 internal static class WebhookSettings
 {
-    /// <summary>The media type of webhooks created by older versions, which stored none.</summary>
-    public const string PlainJson = "application/json";
-
     private const string Folder = "webhooks/";
     private const string Changes = "/changes";
     private const string Progress = "/progress";
@@ -133,7 +130,7 @@ internal static class WebhookSettings
         {
             Moves = moves,
             SecretTimes = new([.. (changed?.Secrets ?? [0]).Select(time => new Timestamp(time))]),
-            MediaType = wanted.MediaType ?? PlainJson,
+            MediaType = wanted.MediaType ?? WebhookState.PlainJson,
             Failed = ReadFailed(setting, all.Where(other => other.Name.StartsWith(FailedOf(name, ""), StringComparison.Ordinal))),
         };
     }

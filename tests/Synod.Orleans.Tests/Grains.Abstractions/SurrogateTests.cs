@@ -377,7 +377,7 @@ public class SurrogateTests
         Type[] elsewhere =
         [
             typeof(SubmitTransaction), typeof(TransactionBatch), typeof(CommandResults), typeof(ResultRun),
-            typeof(StepBatch), typeof(StepFacts), typeof(ShardSize), typeof(CommandResult.Previewed),
+            typeof(StepBatch), typeof(ShardSize), typeof(CommandResult.Previewed),
             typeof(StatementPage), typeof(LedgerView), typeof(CommandResult.Failed), typeof(AccountList),
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),

@@ -14,7 +14,7 @@ internal static class LeadershipBugs
     private const string Proposer = "Synod.Runtime.ShardProposer";
 
     private const string Lineage = "Synod.Runtime.ShardLineage";
-    private const string DrawnAtTheStart = "_firstProposer = Shard.DrawProposerId(ports.Entropy);";
+    private const string DrawnAtTheStart = "_firstProposer = ProposerIds.Draw(ports.Entropy);";
 
     private const string Complete = """
         await RunAsync(slot, slot.ProposeAdopted(), cancellationToken);
@@ -60,7 +60,7 @@ internal static class LeadershipBugs
             Checker = Deterministic,
             MaxSeeds = 1,
             Harm = "An incarnation's id does not come from the injected entropy, and no run can be repeated.",
-            Edits = [new(Shard, "entropy.Fill(bytes);", "Random.Shared.NextBytes(bytes);")],
+            Edits = [new("Synod.Runtime.ProposerIds", "entropy.Fill(bytes);", "Random.Shared.NextBytes(bytes);")],
         },
         new()
         {

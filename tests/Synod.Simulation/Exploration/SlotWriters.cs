@@ -68,7 +68,7 @@ internal static class SlotWriters
     {
         var left = await VoteErasure.EraseEverywhereAsync(
             Key, new ShardAcceptors(Key, run.Store, Timeout, Clock), [new ErasedBlock(1, Hash, 0, new HashSet<int> { name + 1 })],
-            () => Shard.DrawProposerId(run));
+            () => ProposerIds.Draw(run));
         var plan = run.Store.Plan;
         var reached = left.Retired.Count == 0 ? plan.All.Concat(plan.Retired) : plan.All;
         return Erased(name, [.. reached.Select(place => place.Number).Except(left.Missing).Order()]);
@@ -129,7 +129,7 @@ internal static class SlotWriters
     {
         var acceptors = new ShardAcceptors(Key, run.Store, Timeout, Clock);
         var chain = new ShardChain(Key, acceptors, new MemoryShardIndex(), new NoSigner(), new ShardOptions(), Clock, NullLogger.Instance);
-        return (new ShardProposer(Shard.DrawProposerId(run), acceptors, chain), chain);
+        return (new ShardProposer(ProposerIds.Draw(run), acceptors, chain), chain);
     }
 
     /// <summary>It has only the public half of the chain's key, since a signature costs more than a whole run.</summary>

@@ -53,6 +53,12 @@ internal interface IShardRole
     /// <summary>Returns the exception for writes while the system clock is not trusted, or null if writes are allowed.</summary>
     UnavailableException? FindClockDoubt() => null;
 
+    /// <summary>
+    /// Returns the members' signed decision for a block, which serves as the signature of the block's checkpoint. Returns null if this
+    /// process does not have it.
+    /// </summary>
+    byte[]? FindDecision(ulong height) => null;
+
     /// <summary>During a change of acceptors, waits until the shard stores no more blocks on the old acceptor set alone.</summary>
     ValueTask AwaitMoveAsync(CancellationToken cancellationToken) => default;
 

@@ -97,7 +97,7 @@ internal sealed partial class MemberRole : IShardRole
     private async ValueTask TakePartAsync(CancellationToken cancellationToken)
     {
         var chain = new MemberChain(
-            _chain, _parts.Acceptors, _parts.Blocks, _parts.Earlier, Shard.DrawProposerId(_ports.Entropy), _storing, _ports.Format);
+            _chain, _parts.Acceptors, _parts.Blocks, _parts.Earlier, ProposerIds.Draw(_ports.Entropy), _storing, _ports.Format);
         if (_member is null)
         {
             await LoadConsortiumAsync(chain, cancellationToken);
@@ -252,10 +252,6 @@ internal sealed partial class MemberRole : IShardRole
 
     public void OnEnded() => _member?.Given.Dispose();
 
-    /// <summary>
-    /// Returns the members' signed decision for a block, which serves as the signature of the block's checkpoint. Returns null if this
-    /// process does not have it.
-    /// </summary>
     public byte[]? FindDecision(ulong height) => _member?.Given.Journal.FindDecision(height);
 
     /// <summary>

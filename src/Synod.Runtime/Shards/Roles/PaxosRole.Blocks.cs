@@ -259,7 +259,7 @@ internal sealed partial class PaxosRole
 
     private async ValueTask ProposeAsync(PendingBlock pending, CancellationToken cancellationToken)
     {
-        using var activity = ShardTracing.StartBlock(Key, pending);
+        using var activity = ShardTracing.StartBlock(Key, pending.TracedCallers, pending.Count);
         var start = _ports.Time.GetTimestamp();
 
         // Raise the store format before any acceptor has the block. Otherwise an older version could open the store and find entries that

@@ -1,0 +1,50 @@
+namespace Synod.Runtime;
+
+/// <summary>Translates failures of stores into the service's exceptions, so that a gateway need not know about stores.</summary>
+internal static class ServiceAnswer
+{
+    /// <summary>The result for a command that was not executed, because a preliminary request failed.</summary>
+    internal static CommandResult.Failed NotExecuted(Exception why) =>
+        new(why as UnavailableException ?? new UnavailableException(UnavailableReason.NoQuorum, why.Message, why));
+
+    /// <summary>
+    /// Runs the part of a request that follows its first write. An <see cref="UnavailableException"/> would wrongly tell the caller that
+    /// nothing happened, so it is rethrown as an <see cref="OutcomeUnknownException"/>.
+    /// </summary>
+    /// <param name="advice">The start of the error message: what has been written already, and how to complete the request.</param>
+    internal static async ValueTask<T> AfterWriteAsync<T>(string advice, Func<ValueTask<T>> rest)
+    {
+        try
+        {
+            return await OfAsync(rest);
+        }
+        catch (UnavailableException e)
+        {
+            throw new OutcomeUnknownException($"{advice} {e.Message}", e);
+        }
+    }
+
+    /// <summary>Runs a query, and translates failures of stores.</summary>
+    /// <exception cref="UnavailableException">A store failed, or too few acceptors answered.</exception>
+    public static async ValueTask<T> OfAsync<T>(Func<ValueTask<T>> ask)
+    {
+        ArgumentNullException.ThrowIfNull(ask);
+        try
+        {
+            return await ask();
+        }
+        catch (NoQuorumException e)
+        {
+            throw new UnavailableException(UnavailableReason.NoQuorum, e.Message, e);
+        }
+        catch (StoreException e)
+        {
+            throw new UnavailableException(UnavailableReason.Stopped, e.Message, e);
+        }
+        catch (ObjectDisposedException e)
+        {
+            // A host closes its ledgers without waiting for the reads that are in progress.
+            throw new UnavailableException(UnavailableReason.Draining, "The ledgers were closed in the meantime.", e);
+        }
+    }
+}
