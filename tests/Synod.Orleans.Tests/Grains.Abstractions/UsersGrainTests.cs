@@ -109,8 +109,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
     [Trait("Tier", "Long")]
     public void Grain_state_of_version_1_4_loads_with_all_that_it_contains()
     {
-        var stored = File.ReadLines(Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "golden", "grain-state-1.4.txt"))
-            .Select(line => line.Split(' ', 2)).ToDictionary(line => Type.GetType(line[0], throwOnError: true)!, line => line[1]);
+        var stored = ReadRecording("1.4");
 
         Assert.Subset(stored.Keys.ToHashSet(), StoredWithoutContent.ToHashSet());
         AssertAll("Applications have stored this.", stored.Keys, type =>
@@ -121,9 +120,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
                 return refusal.Message.Contains("has no content at 'Value", StringComparison.Ordinal) ? null : refusal.Message;
             }
 
-            // A property that is newer than the state has its default.
-            bool IsStored(string line) => !IncidentalHash().IsMatch(line)
-                && Name().Matches(line.Split(" = ")[0]).All(name => stored[type].Contains($"\"{name}\":", StringComparison.Ordinal));
+            bool IsStored(string line) => !IncidentalHash().IsMatch(line) && NamesOnlyStoredProperties(line, stored[type]);
             var value = Samples.Full(type);
             return Fault(value, () => Load(hosts.State, type, stored[type]), PublicTypes.Views.Contains(type), IsStored)
                 ?? Fault(value, () => Load(hosts.BareState, type, stored[type], Samples.Least(type)), mayThrow: true, IsStored);
