@@ -10,7 +10,6 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class LeadershipBugs
 {
-    private const string Shard = "Synod.Runtime.Shard";
     private const string Proposer = "Synod.Runtime.ShardProposer";
 
     private const string Lineage = "Synod.Runtime.ShardLineage";
