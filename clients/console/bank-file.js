@@ -25,7 +25,7 @@ export const warning = text => text && h('div.note.warning', h('strong', 'Warnin
 /** @param {Api.ImportPreview} plan */
 export const confirmation = ({ summary }) => summary && h('div.note.warning', h('strong', 'Is this what the file should book?'),
   h('ul', summary.map(line => h('li', h('bdi', line)))),
-  h('p', 'Nothing proves this new mapping. Enter the bank’s closing balance below, or confirm the mapping by importing.'));
+  h('p', 'Nothing proves this new mapping. Compare these sums with the bank’s statement, or enter its closing balance above.'));
 
 /**
  * @param {Page} page
@@ -76,7 +76,7 @@ export function questions(plan, answers, retry, edited) {
       const { option, value } = readings[typed >= 0 ? typed : Number(values.get(`${i}`))] ?? {};
       const given = value ?? values.get(`${i}.${typed}`);
       if (given === null || (typed < 0 && !values.has(`${i}`))) {
-        throw new InputError(`Answer this question: ${withoutOptions(plan.questions[i].text)}`);
+        throw new InputError(`Answer this question: ${plan.questions[i].text}`);
       }
 
       if (!all.has(option, given)) {
@@ -87,19 +87,13 @@ export function questions(plan, answers, retry, edited) {
   };
   return form('form.stack', answer,
     h('p', 'The file is ambiguous. Answer these questions to continue.'),
-    plan.questions.map(({ text, readings }, i) => h('fieldset', h('legend', withoutOptions(text)),
+    plan.questions.map(({ text, readings }, i) => h('fieldset', h('legend', text),
       readings.map(({ option, value, outcome }, j) => value === null || value === undefined
         ? field(option === 'asset' ? 'Currency, such as EUR or BTC/8' : option, { name: `${i}.${j}` })
         : h('label.option', h('input', { type: 'radio', name: `${i}`, value: j }),
           h('span', `${option}: ${value}`, outcome && h('span.quiet', ` — ${outcome}`)))))),
     h('button.primary', 'Continue'));
 }
-
-/**
- * A question without its last sentences, which name the options of `synod import`. Here the fields stand for these.
- * @param {string} text
- */
-const withoutOptions = text => /^((?:(?!--).)*\?) .*--/.exec(text)?.[1] ?? text;
 
 /**
  * The account's name, the file's encoding, the categories, and the mapping to keep or to change.

@@ -1,7 +1,6 @@
 // @ts-check
 // Books a preview, by the requests that any program sends, and shows the outcome.
 
-import { COUNTING, pastLimits } from './actions/past-limits.js';
 import { undoImport } from './actions/undo.js';
 import { ask, path, send } from './api.js';
 import { refusals } from './bank-file.js';
@@ -24,8 +23,8 @@ const MOST_LINKS = 5;
  * @returns {Promise<number>} How many lines the ledger refused.
  */
 export async function book(page, plan, progress, passesLimits) {
-  const { flag, note } = passesLimits ? pastLimits() : COUNTING;
-  const requests = plan.transactions.map(one => ({ ...one, line: undefined, asset: undefined, ...flag }));
+  const requests = plan.transactions
+    .map(one => ({ ...one, line: undefined, asset: undefined, pastLimits: passesLimits ? one.pastLimits : undefined }));
   const showElsewhere = (/** @type {HTMLElement} */ element) => progress.isConnected || document.querySelector('main')?.prepend(element);
   const warn = (/** @type {Event} */ event) => event.preventDefault();
   addEventListener('beforeunload', warn);
@@ -34,7 +33,7 @@ export async function book(page, plan, progress, passesLimits) {
     const results = await post(page.ledger.name, 'transactions', requests, progress);
     const refused = results.flatMap(({ problem }, i) => problem ? [{ line: plan.transactions[i].line, detail: detailOf(problem) }] : []);
     const outcome = outcomeOf(page, plan, results, refused.length);
-    put(progress, outcome, !flag.pastLimits && note, refused.length > 0 && refusals(refused, page.signal));
+    put(progress, outcome, refused.length > 0 && refusals(refused, page.signal));
     showElsewhere(outcome);
     return refused.length;
   } catch (cause) {

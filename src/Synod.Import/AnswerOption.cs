@@ -42,6 +42,9 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
         new("outgoing", "gross|net", "which amount an outgoing line takes from the account, if the file has both without signs");
 
     public static readonly AnswerOption Skip = new("skip", "NAME", "a table, sheet or kind of record to leave out", Repeats: true);
+    public static readonly AnswerOption Balances =
+        new("balances", "funds|debt", "whether the file's balances are money that you have, or money that you owe, as on a card");
+
     public static readonly AnswerOption Gaps = new("gaps", "allow|refuse", "whether to import files whose lines do not fit their balances");
     public static readonly AnswerOption Zone =
         new("zone", "NAME=OFFSET", "the meaning of an ambiguous time zone, such as IST=+05:30", Repeats: true);
@@ -53,6 +56,6 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly IReadOnlyList<AnswerOption> All =
     [
         Account, Asset, Dates, Encoding, Amount, Units, Positive, In, Out, Fee, Booked, NotBooked, Accounts, Deduct, Add, Unrelated,
-        Outgoing, Skip, Gaps, Zone, Category,
+        Outgoing, Skip, Balances, Gaps, Zone, Category,
     ];
 }

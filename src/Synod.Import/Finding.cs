@@ -8,7 +8,7 @@ namespace Synod.Import;
 internal sealed record Finding(string Fact, string Remedy, string Question, params (AnswerOption Option, string Value)[] Answers)
 {
     /// <summary>True for a place where the lines do not add up to the file's balances.</summary>
-    public bool IsGap => Answers is [var (option, _)] && option == AnswerOption.Gaps;
+    public bool IsGap => Answers is [var (option, _)] && (option == AnswerOption.Gaps || option == AnswerOption.Balances);
 
     /// <param name="places">Where the lines do not add up.</param>
     public static Finding OfGaps(IEnumerable<string> places) => new(
@@ -16,6 +16,15 @@ internal sealed record Finding(string Fact, string Remedy, string Question, para
         "download the whole statement, correct the mapping, or set \"allowGaps\": true in its 'transaction'",
         "Should files with gaps be imported all the same?",
         (AnswerOption.Gaps, "allow"));
+
+    /// <summary>Balances that move against the amounts.</summary>
+    /// <param name="fact">The way they move.</param>
+    /// <param name="isDebt">True if the mapping reads them as a debt.</param>
+    public static Finding OfOppositeBalances(string fact, bool isDebt) => new(
+        fact,
+        $"correct the direction, or set \"balanceIsDebt\": {(isDebt ? "false" : "true")} in the mapping's 'transaction'",
+        $"If the direction is right, are the balances money that you {(isDebt ? "have" : "owe")}?",
+        (AnswerOption.Balances, isDebt ? "funds" : "debt"));
 
     /// <summary>A table, a sheet or a kind of record that has amounts and is not read.</summary>
     /// <param name="name">Its name in the mapping's <c>skip</c>.</param>

@@ -12,6 +12,8 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
 {
     private static readonly ParallelOptions Lists = new() { MaxDegreeOfParallelism = 4 };
 
+    private Chart? _chart;
+
     public static BookedTransaction Of(TransactionDetails known) =>
         new(known.Id, known.Resolution?.Transfers ?? known.Transfers, known.Reference, known.Metadata ?? Metadata.None, known.EffectiveAt)
         {
@@ -61,11 +63,12 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             ? (known.Asset, known.NormalSide)
             : null;
 
-    public async Task<Asset?> FindChartAssetAsync(AccountId account)
-    {
-        var chart = await client.ReadChartAsync(ledger, cancellationToken);
-        return Chart.Create(chart.Revision, chart.Rules)!.NewAccount(account)?.Asset;
-    }
+    public async Task<Asset?> FindChartAssetAsync(AccountId account) => (await ReadChartAsync()).NewAccount(account)?.Asset;
+
+    public async Task<bool> IsLimitedAsync(AccountId account) =>
+        await client.FindAccountAsync(ledger, account, cancellationToken: cancellationToken) is { } known
+            ? known.DebitLimits is [_, ..]
+            : (await ReadChartAsync()).RuleOf(account)?.DebitLimits is [_, ..];
 
     public async Task<bool> AllowsMarkerAsync()
     {
@@ -74,9 +77,8 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             return false;
         }
 
-        var chart = await client.ReadChartAsync(ledger, cancellationToken);
         var marker = ImportedLine.Marker;
-        return Chart.Create(chart.Revision, chart.Rules)!.Allows(marker.Id, marker.Asset, marker.NormalSide);
+        return (await ReadChartAsync()).Allows(marker.Id, marker.Asset, marker.NormalSide);
     }
 
     public async Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before)
@@ -96,6 +98,17 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             // An import opens no account and creates no ledger for lines that it leaves out, so either may be missing.
             return false;
         }
+    }
+
+    private async Task<Chart> ReadChartAsync()
+    {
+        if (_chart is null)
+        {
+            var chart = await client.ReadChartAsync(ledger, cancellationToken);
+            _chart = Chart.Create(chart.Revision, chart.Rules)!;
+        }
+
+        return _chart;
     }
 
     private IAsyncEnumerable<BookedTransaction> ListAsync(TransactionQuery query) =>

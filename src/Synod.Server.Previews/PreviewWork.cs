@@ -37,7 +37,8 @@ internal sealed class PreviewWork(
         (work, file, map) => work.ImportAsync(file, map));
 
     public static PreviewKind OfReconciliation { get; } = new(
-        "/v1/ledgers/{ledger}/reconciliations/preview", [.. ReconcileOption.All, Effective],
+        "/v1/ledgers/{ledger}/reconciliations/preview",
+        [.. ReconcileOption.All, ReconcileOption.Yes, ReconcileOption.AllowSimilar, Effective],
         (work, file, map) => work.ReconcileAsync(file, map));
 
     /// <exception cref="ProblemException">The form cannot be used.</exception>

@@ -22,9 +22,6 @@ export const pastLimitsBox = () => checkbox('Do not count against debit limits, 
 
 export const passedNote = () => h('p', 'Debit limits neither refuse nor count this.');
 
-/** @returns {Passing} */
-export const pastLimits = () => ({ flag: { pastLimits: true }, note: passedNote() });
-
 /**
  * Whether one of the accounts has a debit limit, or will get one from the chart. Of very many, whether any in the ledger may have one.
  * @param {string} ledger
@@ -60,4 +57,5 @@ async function mayHaveLimits(ledger) {
  * @param {string[]} debited
  * @returns {Promise<Passing>}
  */
-export const passing = async (ledger, debited) => await areLimited(ledger, debited) ? pastLimits() : COUNTING;
+export const passing = async (ledger, debited) =>
+  await areLimited(ledger, debited) ? { flag: { pastLimits: true }, note: passedNote() } : COUNTING;

@@ -1,7 +1,6 @@
 // @ts-check
 // A bank's file: first what an import would do, then the import.
 
-import { areLimited } from '../actions/past-limits.js';
 import { path, Problem } from '../api.js';
 import { bankFileZone, confirmation, previewOf, questions, refusals, settings, warning } from '../bank-file.js';
 import { button, choice, fact, failure, field, form, h, later, put, valuesOf } from '../dom.js';
@@ -73,8 +72,7 @@ export function importing(page) {
  */
 async function planOf(page, file, input) {
   const { answers, names = {} } = input;
-  /** @type {Api.ImportPreview} */
-  const plan = await previewOf(page, 'imports', file, partsOf(input));
+  const plan = unconfirmed(await previewOf(page, 'imports', file, partsOf(input)));
   const id = answers.get('account');
   if (id !== null && !answers.has('asset') && plan.questions.some(({ text }) => text.startsWith('Which currency are the amounts in?'))) {
     const account = (await accountsOf(page.ledger.name, [id])).get(id);
@@ -88,10 +86,16 @@ async function planOf(page, file, input) {
     return plan;
   }
 
-  const { remarks, summary } = plan;
   const edited = new URLSearchParams({ mapping: withNames(plan.mapping, names) });
-  return { ...await previewOf(page, 'imports', file, partsOf({ ...input, answers: edited })), remarks, summary };
+  return { ...await previewOf(page, 'imports', file, partsOf({ ...input, answers: edited })), remarks: plan.remarks };
 }
+
+/**
+ * The page says yes only to see the transactions. The user has not confirmed the mapping, which can be edited and downloaded.
+ * @param {Api.ImportPreview} plan
+ * @returns {Api.ImportPreview}
+ */
+const unconfirmed = plan => plan.summary ? { ...plan, mapping: plan.mapping.replace(/^( *"confirmed": )true/m, '$1false') } : plan;
 
 /**
  * Shows a preview. Each of its buttons uses the fields of all its forms.
@@ -185,10 +189,10 @@ async function answered(page, result, plan, { allow, rename, reconcile, refresh,
   const verdicts = h('div', checks(plan, page.signal, () => checking(plan)));
   const revoke = (/** @type {number} */ refused) => put(verdicts, checks(withoutChecks(plan, refused), page.signal, () => null),
     h('p', button('Preview the rest', () => allow({}))));
-  const counting = await countingBox(page, plan, countsLimits);
+  const counting = countingBox(plan, countsLimits);
   return [
     destination(plan, known, result), obstacles(plan, () => reconcile(plan), allow), overdrafts(page, plan, known, () => allow({})),
-    confirmation(plan), verdicts, planned(page, plan, { refresh, revoke }, notice, counting),
+    verdicts, planned(page, plan, { refresh, revoke }, notice, counting),
   ];
 }
 
@@ -245,16 +249,12 @@ function destination({ checks: all = [] }, known, result) {
 
 /**
  * The choice of `--count-limits`; null if the lines meet no debit limit.
- * @param {Page} page
  * @param {Api.ImportPreview} plan
  * @param {boolean | undefined} checked
  */
-async function countingBox({ ledger }, { transactions }, checked) {
-  const debited = transactions.flatMap(one => one.transfers).map(one => one.debit);
-  return await areLimited(ledger.name, debited)
-    ? h('label.option', h('input', { type: 'checkbox', name: 'countLimits', checked }), 'Count these lines against debit limits')
-    : null;
-}
+const countingBox = ({ transactions }, checked) => transactions.some(one => one.pastLimits)
+  ? h('label.option', h('input', { type: 'checkbox', name: 'countLimits', checked }), 'Count these lines against debit limits')
+  : null;
 
 /** @param {Error} error */
 const refusal = error =>
@@ -385,8 +385,10 @@ function planned(page, plan, { refresh, revoke }, notice, counting) {
     }
   }
 
+  const label = `Import ${counted(plan.new, 'transaction')}${plan.summary ? ' and confirm these sums' : ''}`;
+
   /** @type {HTMLElement} */
-  const start = form('form.stack', submit, counting, h('button.primary', `Import ${counted(plan.new, 'transaction')}`));
+  const start = form('form.stack', submit, confirmation(plan), counting, h('button.primary', label));
   return [
     h('dl.facts.large', fact('Transactions', count(plan.new)), fact('Refused lines', count(plan.refused)),
       fact('Already there', count(plan.alreadyThere ?? 0)),

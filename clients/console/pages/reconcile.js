@@ -107,12 +107,13 @@ export function reconcile(page) {
 const isRefusal = error => error instanceof Problem && error.is('malformed-request');
 
 /**
+ * It says yes to a new mapping, because the user chooses each line to book, and confirms its transfers in the review.
  * @param {Page} page
  * @param {Work} work
  * @returns {Promise<Api.Reconciliation>}
  */
 const read = (page, { file, answers, options, choices }) =>
-  previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...partsOf(choices)]);
+  previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...partsOf(choices), ['yes', 'true']]);
 
 /**
  * The statement and the tabs. A change that the service refuses leaves both as they are.
@@ -257,6 +258,8 @@ function optionsOf({ options }, result, change) {
     input('Closing date', 'closing-date', { type: 'date' }), input('Open postings since', 'since', { type: 'date' }),
     input('Max. days apart', 'days', { inputmode: 'numeric', placeholder: 5, size: 5 }),
     input('Date for closed months', 'effective', { type: 'date' }),
+    h('label.option', h('input', { type: 'checkbox', name: 'allow-similar', value: 'true', checked: 'allow-similar' in options }),
+      'The bank has changed the account number'),
     h('button', 'Apply'));
   const before = String(valuesOf(inputs));
   return {

@@ -65,7 +65,7 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.fill('Lines that contain', 'rent');
     await user.fill('Post to account', 'costs:rent');
     has(await user.press('Read again'), 'costs:rent 890.00 EUR');
-    await user.press('Import 6 transactions');
+    await user.press(/^Import 6 transactions/);
 
     // The id of this one's reversal is too long, and ends in a digest.
     const { transactions: [{ transfers, metadata }] } = await open.send('GET', `/ledgers/${ledger}/transactions`);

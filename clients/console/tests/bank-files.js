@@ -104,6 +104,17 @@ promise('an import, its undo and a reconciliation pass debit limits', async ({ v
   assert.deepEqual(await used(), ['0', '0']);
 });
 
+promise('a mapping that nothing proves stays unconfirmed until the button that says so is pressed', async ({ visit }) => {
+  const { page, user, choose } = await begin(visit, 'unconfirmed', 'import');
+  const confirming = /^Import 2 transactions and confirm these sums$/;
+  await choose();
+  assert.match(await page.locator('[name=mapping]').inputValue(), /"confirmed": false/);
+
+  has(await user.press('Read with this mapping'), 'Is this what the file should book?');
+
+  has(await user.press(confirming), '2 new');
+});
+
 promise('Import uses an edited mapping, and asks if the categories were edited too', async ({ visit }) => {
   const { page, user, booked, choose } = await begin(visit, 'own-mapping', 'import');
   await choose();

@@ -19,6 +19,12 @@ internal sealed class ReconcileCommand
 
     private readonly Option<string> _encoding = ImportCommand.EncodingOption();
     private readonly Option<bool> _save = new("--save") { Description = "Save the certain matches and your choices to the ledger." };
+    private readonly Option<bool> _yes = new("--yes") { Description = "Book by a new mapping, even if no balance proves it." };
+    private readonly Option<bool> _allowSimilar = new("--allow-similar")
+    {
+        Description = "Book even if the file states another account number than the account's last import.",
+    };
+
     private readonly Option<TypedDate?> _effective = ImportDates.EffectiveOption();
     private readonly Option<bool> _countLimits = StatementSender.CountLimitsOption();
     private readonly SharedOptions _choices = new(ReconcileOption.All, "");
@@ -30,7 +36,7 @@ internal sealed class ReconcileCommand
             "reconcile", "Match a bank statement against the ledger, and explain the difference between their balances.")
         {
             reconcile._file, reconcile._map, reconcile._encoding, options.Ledger, reconcile._save, reconcile._effective,
-            reconcile._countLimits,
+            reconcile._countLimits, reconcile._yes, reconcile._allowSimilar,
         };
         reconcile._choices.AddTo(command);
         return options.Online(command).Does(options, reconcile.RunAsync);
@@ -42,8 +48,12 @@ internal sealed class ReconcileCommand
         using var input = await ImportFile.OpenAsync(session.Get(_file), session.Cancel);
         var details = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
         var ledger = await ImportDates.OfAsync(session, details, session.Get(_effective));
-        var reconciler = new Reconciler(
-            new LedgerLines(session.Client, ledger.Name, session.Cancel), ledger, new Choices(_choices.GivenIn(session)), MaxItems);
+        var choices = new Choices(
+        [
+            .. _choices.GivenIn(session), (ReconcileOption.Yes, session.Get(_yes) ? "true" : "false"),
+            (ReconcileOption.AllowSimilar, session.Get(_allowSimilar) ? "true" : "false"),
+        ]);
+        var reconciler = new Reconciler(new LedgerLines(session.Client, ledger.Name, session.Cancel), ledger, choices, MaxItems);
         var (result, writes) = await input.GuardAsync(() => reconciler.RunAsync(map, mapText, input.Content, input.Scratch));
         if (result.Statement is not { } statement)
         {

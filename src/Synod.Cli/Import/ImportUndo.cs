@@ -1,4 +1,5 @@
 using Synod.Client;
+using Synod.Runtime;
 using Synod.Server.Previews;
 
 namespace Synod.Cli;
@@ -22,7 +23,7 @@ internal sealed record UndoReport(
 /// <param name="input">The file.</param>
 internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, ImportFile input, CancellationToken cancellationToken)
 {
-    private const int Batch = 256;
+    private const int Batch = 1_000;
 
     private readonly long[] _outcomes = new long[Enum.GetValues<Outcome>().Length];
     private readonly ImportTally _refused = new();
@@ -67,13 +68,21 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         // The entries of a journal cannot be read backwards.
         if (map is { Journal: null })
         {
-            await ReverseAsync(LinesAsync(map), row => ReverseAsync(row, map), row => row.Line.Number);
+            await foreach (var rows in LinesAsync(map).Chunk(Batch))
+            {
+                var found = await FindAsync(rows);
+                await SettleAsync([.. rows.Select(row => Judge(row, map, found) with { Line = row.Line.Number })]);
+            }
         }
 
         // A changed mapping gives other ids, so the pass above may have counted these transactions as never imported.
         var before = Settled();
         var rest = client.ListTransactionsAsync(ledger.Name, query, cancellationToken: cancellationToken).Where(t => !_seen.Has(t.Id));
-        await ReverseAsync(rest, async known => known.IsUndone() ? new Result(Outcome.AlreadyUndone) : await ReverseAsync(known), _ => 0);
+        await foreach (var some in rest.Chunk(Batch))
+        {
+            await SettleAsync([.. some.Select(known => known.IsUndone() ? new Result(Outcome.AlreadyUndone) : Result.Reversing(known))]);
+        }
+
         _outcomes[(int)Outcome.NotThere] = Math.Max(_outcomes[(int)Outcome.NotThere] - (Settled() - before), 0);
         _sharing = await _later.FindWarningAsync(input.Content.Id, cancellationToken);
 
@@ -110,84 +119,105 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         }
     }
 
-    // Reversals run concurrently, and so not quite in order. One that lacks funds may have overtaken the one that provides them, so it is
-    // retried alone.
-    private async Task ReverseAsync<T>(IAsyncEnumerable<T> items, Func<T, Task<Result>> reverse, Func<T, long> lineOf)
+    // The transactions of some lines, and those under which undone lines went in again.
+    private async Task<Dictionary<TransactionId, TransactionDetails>> FindAsync(MappedRow[] rows)
     {
-        await foreach (var batch in items.Chunk(Batch))
+        var found = new Dictionary<TransactionId, TransactionDetails>();
+        var ids = rows.Select(row => row.Transaction!.Id).Distinct().ToArray();
+        for (var undos = 0; ids.Length > 0; undos++)
         {
-            var results = new Result[batch.Length];
-            await Parallel.ForAsync(0, batch.Length, BookedLines.Reads, async (i, _) => results[i] = await reverse(batch[i]));
-            for (var i = 0; i < batch.Length; i++)
+            foreach (var some in ids.Select(id => ImportedLine.IdAfter(id, undos)).Chunk(TransactionFilter.MaxIds))
             {
-                var lacksFunds = results[i].Problem == ProblemCodes.InsufficientFunds;
-                var (outcome, problem, detail) = lacksFunds ? await reverse(batch[i]) : results[i];
-                _outcomes[(int)outcome]++;
-                if (outcome == Outcome.Refused)
+                await foreach (var known in client.ListTransactionsAsync(ledger.Name, new() { Ids = some }, some.Length, cancellationToken))
                 {
-                    _refused.Refuse(lineOf(batch[i]), "", problem, ledger.Calendar.ShowIn(detail));
+                    found[known.Id] = known;
+                    _seen.Add(known.Id, 1);
                 }
             }
+
+            ids = Array.FindAll(ids, id => found.GetValueOrDefault(ImportedLine.IdAfter(id, undos))?.IsUndone() == true);
         }
+
+        return found;
     }
 
-    private async Task<Result> ReverseAsync(MappedRow row, ImportMap map)
+    private Result Judge(MappedRow row, ImportMap map, Dictionary<TransactionId, TransactionDetails> found)
     {
         var line = row.Transaction!;
-        var outcome = Outcome.NotThere;
-        for (var undos = 0; ; undos++)
+        var id = ImportedLine.CurrentId(line.Id, each => found.GetValueOrDefault(each)?.IsUndone() == true);
+        if (!found.TryGetValue(id, out var known))
         {
-            var id = ImportedLine.IdAfter(line.Id, undos);
-            if (await client.FindTransactionAsync(ledger.Name, id, local: true, cancellationToken) is not { } known)
+            return new Result(id == line.Id ? Outcome.NotThere : Outcome.AlreadyUndone);
+        }
+
+        var file = map.MarksFile ? ImportedLine.FileOf(known.Metadata) : null;
+        return file == input.Content.Id ? Result.Reversing(known)
+            : _isMarked && known.Metadata is null
+                ? new Result(Outcome.Refused, "metadata-erased",
+                    $"the metadata of {id} was erased, so its source file is unknown: reverse it by hand")
+            : file is not null || _isMarked ? new Result(Outcome.OfOtherFile)
+            : ledger.IsLine(LedgerLines.Of(known), line) ? Result.Reversing(known)
+            : new Result(
+                Outcome.Refused, ProblemCodes.TransactionConflict,
+                $"{id} differs from this line under this mapping: use the mapping of the original import");
+    }
+
+    // Sends the reversals among some results, and counts all. On several shards, a reversal may overtake the one that provides its funds.
+    // So those that lack funds are sent again for as long as others succeed.
+    private async Task SettleAsync(Result[] results)
+    {
+        var open = Enumerable.Range(0, results.Length).Where(i => results[i].Original is not null).ToArray();
+        while (open.Length > 0)
+        {
+            var originals = Array.ConvertAll(open, i => results[i].Original!);
+            foreach (var (i, answer) in open.Zip(await _sender.ReverseAllAsync(Array.ConvertAll(originals, ReversalOf), originals)))
             {
-                return new Result(outcome);
+                results[i] = Answered(results[i], answer);
             }
 
-            var file = map.MarksFile ? ImportedLine.FileOf(known.Metadata) : null;
-            See(id);
-            if (known.IsUndone())
-            {
-                outcome = Outcome.AlreadyUndone;
-                continue;
-            }
-
-            return file == input.Content.Id ? await ReverseAsync(known)
-                : _isMarked && known.Metadata is null
-                    ? new Result(Outcome.Refused, "metadata-erased",
-                        $"the metadata of {id} was erased, so its source file is unknown: reverse it by hand")
-                : file is not null || _isMarked ? new Result(Outcome.OfOtherFile)
-                : ledger.IsLine(LedgerLines.Of(known), line) ? await ReverseAsync(known)
-                : new Result(
-                    Outcome.Refused, ProblemCodes.TransactionConflict,
-                    $"{id} differs from this line under this mapping: use the mapping of the original import");
+            open = open.Any(i => results[i].Outcome == Outcome.Undone)
+                ? Array.FindAll(open, i => results[i].Problem == ProblemCodes.InsufficientFunds)
+                : [];
         }
+
+        Array.ForEach(results, Count);
     }
 
-    private async Task<Result> ReverseAsync(TransactionDetails known)
+    private static Result Answered(Result result, ItemResult answer) => answer switch
     {
-        var reversal = new ReverseTransaction(ImportedLine.UndoOf(known.Id), known.Id)
+        { IsDone: true } => result with { Outcome = Outcome.Undone, Problem = "", Detail = "" },
+        { Status: 409 or 422, Problem: { } problem } => result with
         {
-            EffectiveAt = known.EffectiveAt == known.Timestamp ? null : ledger.DateFor(known.EffectiveAt),
-        };
-        try
-        {
-            await _sender.ReverseAsync(reversal, known);
-            _later.Add(known);
-            return new Result(Outcome.Undone);
-        }
-        catch (SynodProblemException problem) when (problem.Status is 409 or 422)
-        {
-            return new Result(Outcome.Refused, problem.Problem.Code, ImportLedger.Advise(problem.Problem.Code, problem.Detail));
-        }
-    }
+            Outcome = Outcome.Refused,
+            Problem = problem.Code,
+            Detail = ImportLedger.Advise(problem.Code, problem.Detail ?? ""),
+        },
+        _ => throw LedgerTarget.Stop($"The reversal {answer.Id} was not recorded", answer),
+    };
 
-    private void See(TransactionId id)
+    private ReverseTransaction ReversalOf(TransactionDetails known) => new(ImportedLine.UndoOf(known.Id), known.Id)
     {
-        lock (_seen)
+        EffectiveAt = known.EffectiveAt == known.Timestamp ? null : ledger.DateFor(known.EffectiveAt),
+    };
+
+    private void Count(Result result)
+    {
+        _outcomes[(int)result.Outcome]++;
+        if (result.Outcome == Outcome.Undone)
         {
-            _seen.Add(id, 1);
+            _later.Add(result.Original!);
+        }
+        else if (result.Outcome == Outcome.Refused)
+        {
+            _refused.Refuse(result.Line, "", result.Problem, ledger.Calendar.ShowIn(result.Detail));
         }
     }
 
-    private readonly record struct Result(Outcome Outcome, string Problem = "", string Detail = "");
+    /// <param name="Original">The transaction to reverse; null for none.</param>
+    /// <param name="Line">Its line in the file; 0 if that is unknown.</param>
+    private readonly record struct Result(
+        Outcome Outcome, string Problem = "", string Detail = "", TransactionDetails? Original = null, long Line = 0)
+    {
+        public static Result Reversing(TransactionDetails known) => new(Outcome.Undone, Original: known);
+    }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Synod.Client;
 
 namespace Synod.Cli;
@@ -12,7 +11,7 @@ internal sealed class LaterImports(SynodClient client, LedgerName ledger)
     private const int MaxAccounts = 20;
     private const int MaxPostings = 10_000;
 
-    private readonly ConcurrentDictionary<AccountId, Timestamp> _since = [];
+    private readonly Dictionary<AccountId, Timestamp> _since = [];
 
     /// <summary>Notes a transaction that was undone.</summary>
     public void Add(TransactionDetails undone)

@@ -80,6 +80,10 @@ internal sealed class LedgerTarget(
 
     public Task LeaveOutAsync(IReadOnlyList<MappedRow> rows, ImportTally tally) => guard.LeaveOutAsync(rows, tally);
 
+    /// <summary>The error for an item that stops the command.</summary>
+    public static CliException Stop(string what, ItemResult result) => new(
+        IsRefusal(result.Status) ? ExitCode.Refused : ExitCode.Unavailable, $"{what}: {DetailOf(result)}");
+
     private static bool IsConflict(ItemResult result) => result.Problem?.Code == ProblemCodes.TransactionConflict;
 
     // A journal's debits and credits do not depend on the normal side, which each suggested mapping guesses anew.
@@ -162,9 +166,6 @@ internal sealed class LedgerTarget(
     }
 
     private static bool IsRefusal(int status) => status is >= 400 and < 500 and not 429;
-
-    private static CliException Stop(string what, ItemResult result) => new(
-        IsRefusal(result.Status) ? ExitCode.Refused : ExitCode.Unavailable, $"{what}: {DetailOf(result)}");
 
     private static string ProblemOf(ItemResult result) => result.Problem?.Code is { Length: > 0 } code
         ? code

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.CommandLine;
 using Synod.Client;
 
@@ -16,11 +15,10 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
     // A transaction with all its metadata has about 5 KiB in JSON, and a request at most 16 MiB.
     private const int MaxJsonBatch = 1_000;
 
-    // An undo sends its reversals concurrently.
-    private readonly ConcurrentDictionary<AccountId, bool> _unlimited = new();
-    private volatile bool _hasMetLimit;
-    private volatile bool _wasRefusedByLimit;
-    private volatile Problem? _refusalOfField;
+    private readonly HashSet<AccountId> _unlimited = [];
+    private bool _hasMetLimit;
+    private bool _wasRefusedByLimit;
+    private Problem? _refusalOfField;
 
     /// <summary>A warning about lines that were counted against limits; null for none.</summary>
     public string? Warning
@@ -50,7 +48,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         {
             foreach (var some in transactions.Chunk(MaxJsonBatch))
             {
-                results.AddRange(await SubmitPastLimitsAsync(some));
+                results.AddRange(await SendPastLimitsAsync(some, SubmitFlaggedAsync, SubmitBulkAsync));
             }
         }
         else
@@ -62,6 +60,19 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         return [.. results];
     }
 
+    /// <summary>Sends independent reversals in one batch, each with its own result.</summary>
+    /// <param name="reversals">The reversals.</param>
+    /// <param name="originals">The transactions that they reverse.</param>
+    public async Task<IReadOnlyList<ItemResult>> ReverseAllAsync(ReverseTransaction[] reversals, IEnumerable<TransactionDetails> originals)
+    {
+        return await PassesLimitsAsync(originals.SelectMany(CreditedBy))
+            ? await SendPastLimitsAsync(reversals, all => SendBatchAsync(all.Select(one => one with { PastLimits = true })), SendBatchAsync)
+            : await SendBatchAsync(reversals);
+
+        Task<IReadOnlyList<ItemResult>> SendBatchAsync(IEnumerable<ReverseTransaction> all) =>
+            client.SubmitBatchAsync(ledger.Name, [.. all], cancellationToken: cancellationToken).IncludingFailures();
+    }
+
     /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
     public Task SubmitAsync(SubmitTransaction transaction) => SendAsync(
         DebitedBy(transaction),
@@ -71,11 +82,13 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
     /// <param name="original">The transaction that it reverses.</param>
     /// <exception cref="SynodProblemException">The ledger refuses it.</exception>
     public Task ReverseAsync(ReverseTransaction reversal, TransactionDetails original) => SendAsync(
-        original.Transfers.Select(transfer => transfer.Credit),
+        CreditedBy(original),
         pastLimits => client.ReverseAsync(ledger.Name, reversal with { PastLimits = pastLimits }, cancellationToken));
 
     private static IEnumerable<AccountId> DebitedBy(SubmitTransaction transaction) =>
         transaction.Transfers.Select(transfer => transfer.Debit);
+
+    private static IEnumerable<AccountId> CreditedBy(TransactionDetails original) => original.Transfers.Select(transfer => transfer.Credit);
 
     // A consortium ledger refuses the field, as does a service of 1.10 with --max-format 10. A key may lack the permission.
     private static bool RefusesField(Problem? problem) => problem?.Code switch
@@ -105,18 +118,18 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         }
     }
 
-    private async Task<IReadOnlyList<ItemResult>> SubmitPastLimitsAsync(SubmitTransaction[] transactions)
+    private async Task<IReadOnlyList<ItemResult>> SendPastLimitsAsync<T>(
+        T[] items, Func<T[], Task<IReadOnlyList<ItemResult>>> sendFlagged, Func<T[], Task<IReadOnlyList<ItemResult>>> sendPlain)
     {
         ItemResult[] results;
         try
         {
-            var flagged = Array.ConvertAll(transactions, transaction => transaction with { PastLimits = true });
-            results = [.. await client.SubmitManyAsync(ledger.Name, flagged, cancellationToken).IncludingFailures()];
+            results = [.. await sendFlagged(items)];
         }
         catch (SynodProblemException refusal) when (RefusesField(refusal.Problem))
         {
             _refusalOfField = refusal.Problem;
-            return await SubmitBulkAsync(transactions);
+            return await sendPlain(items);
         }
 
         // The service may refuse single items, and not the request.
@@ -124,7 +137,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         if (refused.Length > 0)
         {
             _refusalOfField = results[refused[0]].Problem;
-            var again = await SubmitBulkAsync([.. refused.Select(i => transactions[i])]);
+            var again = await sendPlain([.. refused.Select(i => items[i])]);
             foreach (var (i, result) in refused.Zip(again))
             {
                 results[i] = result;
@@ -133,6 +146,10 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
 
         return results;
     }
+
+    private Task<IReadOnlyList<ItemResult>> SubmitFlaggedAsync(SubmitTransaction[] transactions) => client
+        .SubmitManyAsync(ledger.Name, Array.ConvertAll(transactions, one => one with { PastLimits = true }), cancellationToken)
+        .IncludingFailures();
 
     private Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(SubmitTransaction[] transactions) =>
         client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken).IncludingFailures();
@@ -157,7 +174,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         try
         {
             // Each request stays within one shard. A read across shards waits until no account changes, which may be never.
-            var byShard = accounts.Where(id => !_unlimited.ContainsKey(id)).Distinct().GroupBy(id => ledger.Layout.ShardOf(id));
+            var byShard = accounts.Where(id => !_unlimited.Contains(id)).Distinct().GroupBy(id => ledger.Layout.ShardOf(id));
             foreach (var some in byShard.SelectMany(ids => ids.Chunk(SynodClient.MaxAccounts)))
             {
                 var read = await client.ReadAccountsAsync(ledger.Name, some, cancellationToken);
@@ -166,7 +183,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
                     return true;
                 }
 
-                Array.ForEach(some, id => _unlimited.TryAdd(id, true));
+                _unlimited.UnionWith(some);
             }
 
             return false;

@@ -6,7 +6,8 @@ namespace Synod.Import;
 /// Checks a table's amounts against its column of balances, and against its rows of opening and closing balances. That reveals missing or
 /// misread lines.
 /// </summary>
-internal sealed class BalanceCheck
+/// <param name="isDebt">True if the mapping reads the balances as a debt. Rows then have them with the opposite sign.</param>
+internal sealed class BalanceCheck(bool isDebt)
 {
     private readonly Dictionary<AccountId, (BigInteger Balance, long Line, BigInteger Since, long Unproved)> _last = [];
 
@@ -32,11 +33,13 @@ internal sealed class BalanceCheck
     /// <summary>How many balances do not.</summary>
     public long Misfits => _gaps.Count;
 
+    /// <summary>True if no balance follows from the amounts, and most would with the opposite sign.</summary>
+    public bool IsOpposite => Fits == 0 && _opposite * 2 > Misfits;
+
     /// <summary>The places where the lines do not add up.</summary>
     public IEnumerable<string> Warnings =>
-        Misfits > 0 && Fits == 0 && _opposite == Misfits
-            ? ["the balance falls when money comes in: "
-                + "this is expected for a debt such as a credit card, and otherwise means that in and out are swapped"]
+        IsOpposite && isDebt ? ["the balance rises when money comes in, so either it is no debt, or in and out are swapped"]
+        : IsOpposite ? ["the balance falls when money comes in, so either it is a debt, as on a card, or in and out are swapped"]
         : Misfits > 1 && _missing.IsZero ? _gaps.Warnings.Append("these amounts cancel out: the lines may only be out of order")
         : _gaps.Warnings;
 
@@ -141,6 +144,8 @@ internal sealed class BalanceCheck
         _gaps.Add(
             balance - expected, row.Asset,
             $"{(last.Line < row.Line.Number ? "before" : "after")} line {row.Line.Number.Grouped()}: its balance is "
-            + $"{Gaps.Text(balance, row.Asset)}, and the lines lead to {Gaps.Text(expected, row.Asset)}");
+            + $"{AsWritten(balance, row.Asset)}, and the lines lead to {AsWritten(expected, row.Asset)}");
     }
+
+    private string AsWritten(BigInteger balance, Asset asset) => Gaps.Text(isDebt ? -balance : balance, asset);
 }

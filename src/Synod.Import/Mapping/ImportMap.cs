@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -42,6 +43,12 @@ internal sealed record ImportMap(
     /// <summary>How balances are written.</summary>
     public NumberText Numbers { get; init; } = new(null, 0);
 
+    /// <summary>True if a table's balances are a debt, which rises when money goes out.</summary>
+    public bool BalanceIsDebt { get; init; }
+
+    /// <summary>The id of the file that the mapping was suggested for, if nobody named that file's account; else null.</summary>
+    public string? AccountAssumedFor { get; init; }
+
     /// <summary>True if a balance that does not follow from the amounts is a warning, and false if it stops the import.</summary>
     public bool AllowsGaps { get; init; }
 
@@ -84,6 +91,12 @@ internal sealed record ImportMap(
     /// <summary>The mapping with the encoding that the user names for one file; unchanged for null.</summary>
     public ImportMap WithEncoding(string? name) =>
         name is null ? this : this with { File = File with { Encoding = TextEncodings.Of(name) } };
+
+    /// <summary>Gives a table's balance the sign of the lines, so a debt is negative. <c>CR</c> and <c>DR</c> do that already.</summary>
+    /// <param name="balance">The number in a cell.</param>
+    /// <param name="cell">The cell's text.</param>
+    public BigInteger SignedLikeLines(BigInteger balance, string cell) =>
+        BalanceIsDebt && WrittenNumber.Of(cell) is not { HasSide: true } ? -balance : balance;
 
     /// <summary>Reads a mapping file's text.</summary>
     /// <exception cref="FormatException">The mapping is invalid: the message says why, and where.</exception>

@@ -52,7 +52,8 @@ internal sealed record MapDocument2(
     IReadOnlyList<KindDocument>? Kinds = null,
     IReadOnlyList<string>? Unrelated = null,
     IReadOnlyList<string>? Skip = null,
-    bool? Confirmed = null);
+    bool? Confirmed = null,
+    string? AccountAssumedFor = null);
 
 /// <summary>A column that says what kind of line it is, and the effect of its values.</summary>
 /// <param name="Booked">The values of lines that are booked as their amount says.</param>
@@ -89,6 +90,7 @@ internal sealed record TransactionDocument2(
     FeeDocument? Fee = null,
     IReadOnlyList<FeeDocument>? Extras = null,
     string? Balance = null,
+    bool BalanceIsDebt = false,
     bool AllowGaps = false,
     string? EffectiveAt = null,
     string Reference = "",

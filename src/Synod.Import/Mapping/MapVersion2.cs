@@ -64,6 +64,8 @@ internal static class MapVersion2
             Status = [.. (document.Status ?? []).Select(status => new StatusColumn(status))],
             Journal = document.Journal,
             Numbers = numbers,
+            BalanceIsDebt = transaction.BalanceIsDebt,
+            AccountAssumedFor = document.AccountAssumedFor,
             AllowsGaps = transaction.AllowGaps,
             Unrelated = document.Unrelated,
             Skipped = document.Skip ?? [],
@@ -73,7 +75,7 @@ internal static class MapVersion2
 
     private static void CheckAnswered(MapDocument2 document)
     {
-        const string again = "run --suggest again with the option from the question at the top of the mapping";
+        var again = Again("the option from the question at the top of the mapping");
         var transaction = document.Transaction;
         var amount = document.Transaction.Amount;
         Answered("transaction.account", transaction.Account, $"which account do the lines belong to? Enter the account, or {again}");
@@ -88,6 +90,8 @@ internal static class MapVersion2
         Answered("ignore", document.Ignore?.Select(item => item.ToString()),
             $"are the lines in the question booked? To answer, {again}");
     }
+
+    private static string Again(string option) => Wording.Of(cli: $"run --suggest again with {option}", form: Wording.SuggestAgain);
 
     private static FileStyle StyleOf(FileDocument file)
     {
@@ -124,7 +128,7 @@ internal static class MapVersion2
 
     private static IReadOnlyList<Asset> AssetsOf(MapDocument2 document)
     {
-        const string question = "which currency are the amounts in? Enter an asset such as EUR/2, or run --suggest again with --asset";
+        var question = $"which currency are the amounts in? Enter an asset such as EUR/2, or {Again("--asset")}";
         Answered("assets", document.Assets.Count > 0 ? document.Assets[0] : null, question);
         return document.Assets.Count == 0 || (document.Assets.Count > 1 && document.Currency is null)
             ? throw new FormatException("'assets' must have exactly one asset, unless a 'currency' column selects one for each line")
@@ -133,7 +137,7 @@ internal static class MapVersion2
 
     private static DateText DateOf(string column, DateDocument date)
     {
-        const string question = "does the day or the month come first? Enter the format, or run --suggest again with --dates";
+        var question = $"does the day or the month come first? Enter the format, or {Again("--dates")}";
         Answered($"dates.{column}.format", date.Format, question);
         return MapRules.DateOf(column, date);
     }

@@ -130,7 +130,7 @@ internal sealed class MappedFile : IAsyncDisposable
     /// <param name="patience">Ends the reading when the misfits outnumber the fits by this many.</param>
     public async Task<BalanceCheck> CheckAsync(IEnumerable<TableRow> titles, long patience = long.MaxValue)
     {
-        var check = new BalanceCheck();
+        var check = new BalanceCheck(_map.BalanceIsDebt);
         foreach (var title in titles)
         {
             check.Take(_mapper.LeaveOut(title, ""));

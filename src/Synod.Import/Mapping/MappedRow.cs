@@ -28,7 +28,7 @@ internal sealed record MappedRow(TableRow Line, SubmitTransaction? Transaction, 
     /// <summary>The change of that account's balance, in minor units.</summary>
     public BigInteger Change { get; init; }
 
-    /// <summary>The balance after it, as the file gives it; null for none.</summary>
+    /// <summary>The balance that the file gives after it, negative for a debt; null for none.</summary>
     public BigInteger? Balance { get; init; }
 
     /// <summary>The balance that a left-out row states; null for other rows.</summary>

@@ -171,6 +171,8 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
             return null;
         }
 
+        // Some banks mark such a row's figure, as in "4.100,00|".
+        line = line with { Fields = [.. line.Fields.Select(cell => cell.Trim('|', '*', ' '))] };
         var cells = line.Fields.Where(cell => WrittenNumber.OfMoney(cell) is { DecimalMark: not null }).Distinct().ToArray();
         if (cells is not [var text] || !map.Numbers.TryRead(text, asset, out var balance, out _))
         {
@@ -179,7 +181,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
 
         var isDebit = line.Fields.Length >= width && transfers.AmountColumns.Count() > 1
             && transfers.TryOwnSide(ValuesOf(line), asset, out _, out var amount, out _) && amount.Sign < 0;
-        return new StatedBalance(kind, isDebit ? -BigInteger.Abs(balance) : balance);
+        return new StatedBalance(kind, isDebit ? -BigInteger.Abs(balance) : map.SignedLikeLines(balance, text));
     }
 
     private LineStatus StatusOf(LineValues values, out string column)
@@ -352,7 +354,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         }
 
         var isRead = map.Numbers.TryRead(values, column, asset, out var given, out problem);
-        balance = isRead ? given : null;
+        balance = isRead ? map.SignedLikeLines(given, values[column]) : null;
         return isRead || map.AllowsGaps;
     }
 

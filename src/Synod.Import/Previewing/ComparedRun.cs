@@ -3,6 +3,8 @@ namespace Synod.Import;
 /// <summary>A dry run of only those lines that <c>synod import</c> would add to a ledger.</summary>
 internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines source, ImportLedger ledger) : IImportTarget
 {
+    private readonly Dictionary<AccountId, bool> _isLimited = [];
+
     public ImportGuard Guard => guard;
 
     /// <summary>Compares the balances that the import would leave with those that the file states.</summary>
@@ -37,8 +39,20 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
             }
             else
             {
-                await run.SubmitAsync([row with { Transaction = ledger.Dated(line with { Id = id }) }], tally);
+                var planned = line with { Id = id, PastLimits = await MeetsLimitAsync(line) };
+                await run.SubmitAsync([row with { Transaction = ledger.Dated(planned) }], tally);
             }
         }
+    }
+
+    // Only such lines get pastLimits, since a consortium ledger and an older store format refuse that field.
+    private async ValueTask<bool> MeetsLimitAsync(SubmitTransaction line)
+    {
+        foreach (var account in line.Transfers.Select(transfer => transfer.Debit).Where(account => !_isLimited.ContainsKey(account)))
+        {
+            _isLimited[account] = await source.IsLimitedAsync(account);
+        }
+
+        return line.Transfers.Any(transfer => _isLimited[transfer.Debit]);
     }
 }

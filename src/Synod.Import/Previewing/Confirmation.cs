@@ -42,8 +42,8 @@ internal sealed class Confirmation
 
     /// <summary>The question, once all lines are taken.</summary>
     public OpenQuestion Ask(ImportTally tally, IEnumerable<AccountTotal> totals) => new(
-        "Nothing proves this new mapping. Is this what the file should book? Give the bank's figure with --closing-balance AMOUNT "
-        + "or --net-change AMOUNT, or say --yes.",
+        "Nothing proves this new mapping. Is this what the file should book?"
+        + Wording.Of(cli: " Give the bank's figure with --closing-balance AMOUNT or --net-change AMOUNT, or say --yes.", form: ""),
         [new(Yes.Name, "true", "book it as shown"), new(ControlTotals.ClosingBalance.Name, null, null)])
     {
         Summary =

@@ -23,6 +23,9 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
     /// <summary>The transactions of the lines that are to be booked, by their numbers.</summary>
     public Dictionary<long, SubmitTransaction> Transactions { get; } = [];
 
+    /// <summary>The bank's numbers of the account, as the lines state them.</summary>
+    public HashSet<string> BankAccounts { get; } = [];
+
     /// <summary>The day of the balance that is reconciled.</summary>
     /// <exception cref="FormatException">Neither the file nor the user gives a day that ledgers have.</exception>
     public DateOnly ClosingDate => (chosenDate ?? OwnClosingDate) switch
@@ -117,9 +120,14 @@ internal sealed class BankStatement(AccountId account, Asset asset, DateOnly? ch
                 TooManyItemsException.ThrowIfOver(++count, most, "The file has", "lines");
                 statement.Lines.Add(reader.LineOf(row));
                 tables[row.Account].Take(row);
+                if (BankAccountNumbers.Of(map, row.Transaction!.Metadata) is { } number)
+                {
+                    statement.BankAccounts.Add(number);
+                }
+
                 if (booked.Contains(row.Line.Number))
                 {
-                    statement.Transactions[row.Line.Number] = row.Transaction!;
+                    statement.Transactions[row.Line.Number] = row.Transaction;
                 }
             }
         }

@@ -37,6 +37,11 @@ internal static class ReconcileOption
     public static readonly AnswerOption Since =
         new("since", "DAY", "Count open postings from this day. Default: the start of the account's first statement");
 
+    public static readonly AnswerOption Yes = new("yes", "true|false", "If true, book by a new mapping that nothing proves");
+    public static readonly AnswerOption AllowSimilar =
+        new("allow-similar", "true|false", "If true, book although the file states another number than the account's imports");
+
+    /// <summary>The options with a value of the person's own. <see cref="Yes"/> and <see cref="AllowSimilar"/> are flags.</summary>
     public static readonly IReadOnlyList<AnswerOption> All =
         [Accept, Match, FeeAccount, Unmatch, Clear, Book, ClosingBalance, ClosingDate, Account, Days, Since];
 }

@@ -49,6 +49,13 @@ internal static class FilePairing
         return equal.Count <= Math.Min(own.Count, other.Count) ? equal.Find(pair => HaveAlikeTexts(pair.Line, pair.Booked)).Booked : null;
     }
 
+    /// <summary>True if the files have mostly the same lines on the days that both cover.</summary>
+    public static bool AreMostlySame(IReadOnlyList<PairedLine> lines, IReadOnlyList<PairedLine> booked)
+    {
+        var (own, other) = OnSharedDays(lines, booked);
+        return TakePairs(own, other, HaveOneEffect).Count > Math.Min(own.Count, other.Count);
+    }
+
     private static (List<PairedLine> Own, List<PairedLine> Other) OnSharedDays(
         IReadOnlyList<PairedLine> own, IReadOnlyList<PairedLine> other)
     {

@@ -57,11 +57,11 @@ internal sealed class LineReader
         };
     }
 
-    /// <summary>A row's number in the column of balances, with the file's sign; null for none.</summary>
+    /// <summary>A row's number in the column of balances, signed as the mapping reads it; null for none.</summary>
     public BigInteger? BalanceOf(MappedRow row, Asset asset) =>
         row.Balance ?? NumberOf(row.Line.Fields.ElementAtOrDefault(_balance), asset);
 
-    /// <summary>The balance in a row such as "Closing balance", with the file's sign; null if it has no single number.</summary>
+    /// <summary>The balance in a row such as "Closing balance", signed in the same way; null if it has no single number.</summary>
     public BigInteger? StatedIn(MappedRow row, Asset asset) => BalanceOf(row, asset) ?? row.Stated?.Balance
         ?? (row.Line.Fields.Where(cell => DayOf(_map.EffectiveAt!, cell) is null).Select(cell => NumberOf(cell, asset))
             .OfType<BigInteger>().ToArray() is [var only] ? only : null);
@@ -80,7 +80,7 @@ internal sealed class LineReader
             : null;
 
     private BigInteger? NumberOf(string? cell, Asset asset) =>
-        cell is [_, ..] && _map.Numbers.TryRead(cell, asset, out var number, out _) ? number : null;
+        cell is [_, ..] && _map.Numbers.TryRead(cell, asset, out var number, out _) ? _map.SignedLikeLines(number, cell) : null;
 
     private DateOnly? DayOf(string column, string text) =>
         _map.Dates[column] is var format && format.TryParse(text, out var date) && format.TryFindMoment(date, _calendar, out var moment)

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Concurrent;
 using System.Numerics;
+using System.Runtime.InteropServices;
 
 namespace Synod.Import;
 
@@ -21,12 +22,15 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
     private readonly ConcurrentDictionary<AccountId, string> _foreign = [];
     private readonly Dictionary<TransactionId, TransactionId> _misread = [];
 
+    // The accounts that have other files, although nobody chose them for this one. Shared lines show that the file belongs there.
+    private readonly ConcurrentDictionary<AccountId, string> _unconfirmed = [];
+
     private static string Advice => Wording.Of(
         cli: "give this file its own account with --suggest and --account NAME, or import with --allow-similar",
         form: "give this file its own account, or confirm that it is the same bank account");
 
     /// <summary>Why the file does not belong to a line's account; null if nothing says so.</summary>
-    public string? ProblemOf(MappedRow row) => _foreign.GetValueOrDefault(row.Account);
+    public string? ProblemOf(MappedRow row) => _foreign.GetValueOrDefault(row.Account) ?? _unconfirmed.GetValueOrDefault(row.Account);
 
     /// <summary>The transaction under which another file booked a line differently; null for none.</summary>
     public TransactionId? MisreadingOf(MappedRow row) => _misread.TryGetValue(row.Transaction!.Id, out var id) ? id : null;
@@ -40,7 +44,10 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
             outline.Add(LineOf(row), row.Contra);
         }
 
-        await Parallel.ForEachAsync(outline.BankAccounts, BookedLines.Reads, (pair, _) => CheckNumberAsync(pair.Key, pair.Value));
+        var isAssumed = map.AccountAssumedFor == file.Id
+            && !await source.FindMarkedAsync(ImportedLine.FileKey, file.Id).AnyAsync(IsStandingImport);
+        await Parallel.ForEachAsync(
+            outline.BankAccounts, BookedLines.Reads, (pair, _) => CheckAccountAsync(pair.Key, pair.Value, isAssumed));
         var files = new ConcurrentDictionary<string, bool>();
         await Parallel.ForEachAsync(outline.Accounts, BookedLines.Reads, (account, _) => FindFilesAsync(account, outline, files));
         if (files.IsEmpty)
@@ -56,6 +63,18 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         }
     }
 
+    /// <summary>A clause if an account's last imported line is of a bank account with none of some numbers; else null.</summary>
+    public async Task<string?> FindOtherNumberAsync(AccountId account, IReadOnlyCollection<string> numbers) =>
+        numbers.Count > 0 && await FindNewestAsync(account) is { } newest ? DescribeOtherNumber(newest, numbers) : null;
+
+    private static string? DescribeOtherNumber(PairedLine newest, IReadOnlyCollection<string> numbers) =>
+        newest.BankAccount is { } known && !numbers.Any(number => BankAccountNumbers.AreAlike(number, known))
+            ? $"the file is of bank account {numbers.First()}, but '{newest.Account}' has the lines of {known}"
+            : null;
+
+    // A person who has changed the account in the mapping has chosen it.
+    private static bool IsDefault(AccountId account) => account.Value.Split(':')[0] == AnswerOption.DefaultAccount;
+
     private static bool IsStandingImport(BookedTransaction known) =>
         known is { IsUndone: false, EffectiveAt: not null, Transfers: [_, ..] } && known.Metadata.Has(ImportedLine.FileKey);
 
@@ -64,10 +83,19 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         foreach (var (line, known) in FilePairing.FindMisread(lines, booked))
         {
             _misread.TryAdd(line.Id, known.Id);
+            _unconfirmed.TryRemove(line.Account, out _);
+        }
+
+        var byAccount = booked.ToLookup(known => known.Account);
+        foreach (var account in _unconfirmed.Keys)
+        {
+            if (FilePairing.AreMostlySame(Array.FindAll(lines, line => line.Account == account), [.. byAccount[account]]))
+            {
+                _unconfirmed.TryRemove(account, out _);
+            }
         }
 
         // A number that the file states has decided already.
-        var byAccount = booked.ToLookup(known => known.Account);
         foreach (var own in lines.Where(line => line.BankAccount is null).GroupBy(line => line.Account))
         {
             if (FilePairing.FindCoincidence([.. own], [.. byAccount[own.Key]]) is { } known)
@@ -80,26 +108,45 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         }
     }
 
+    private async ValueTask CheckAccountAsync(AccountId account, HashSet<string> numbers, bool isAssumed)
+    {
+        isAssumed &= IsDefault(account);
+        if ((numbers.Count == 0 && !isAssumed) || await FindNewestAsync(account) is not { } newest)
+        {
+            return;
+        }
+
+        if (numbers.Count > 0 && newest.BankAccount is not null)
+        {
+            if (DescribeOtherNumber(newest, numbers) is { } fact)
+            {
+                _foreign[account] = $"{fact}: {Advice}";
+            }
+        }
+        else if (isAssumed)
+        {
+            _unconfirmed[account] = $"'{account}' has other files, and nothing shows that this one is of the same bank account: "
+                + Wording.Of(
+                    cli: $"run --suggest again with --account {AnswerOption.DefaultAccount} if it is, and else with another name",
+                    form: Advice);
+        }
+    }
+
     // The newest line decides, so that a bank's new number needs --allow-similar only once.
-    private async ValueTask CheckNumberAsync(AccountId account, HashSet<string> numbers)
+    private async Task<PairedLine?> FindNewestAsync(AccountId account)
     {
         await foreach (var ids in source.ReadAsync(account, default, null).Where(line => ImportedLine.FitOf(line.Id, account) > 0)
             .Take(MaxLines).Select(line => line.Id).Chunk(MaxRecent))
         {
             var found = await source.FindAsync(ids);
             var own = ids.Where(found.ContainsKey).Select(id => found[id]).Where(IsStandingImport).Select(LineOf);
-            if (own.FirstOrDefault(line => line.Account == account) is not { } newest)
+            if (own.FirstOrDefault(line => line.Account == account) is { } newest)
             {
-                continue;
+                return newest;
             }
-
-            if (newest.BankAccount is { } known && !numbers.Any(number => BankAccountNumbers.AreAlike(number, known)))
-            {
-                _foreign[account] = $"the file is of bank account {numbers.First()}, but '{account}' has the lines of {known}: {Advice}";
-            }
-
-            return;
         }
+
+        return null;
     }
 
     private async ValueTask FindFilesAsync(AccountId account, Outline outline, ConcurrentDictionary<string, bool> files)
@@ -146,6 +193,7 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
 
         public HashSet<AccountId> Accounts { get; } = [];
 
+        /// <summary>For each account that has lines, the numbers that the file states of it.</summary>
         public Dictionary<AccountId, HashSet<string>> BankAccounts { get; } = [];
 
         public DateOnly First { get; private set; } = DateOnly.MaxValue;
@@ -160,10 +208,11 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
             Accounts.Add(contra);
             First = DateOnly.FromDayNumber(Math.Min(First.DayNumber, line.Day.DayNumber));
             Last = DateOnly.FromDayNumber(Math.Max(Last.DayNumber, line.Day.DayNumber));
+            ref var numbers = ref CollectionsMarshal.GetValueRefOrAddDefault(BankAccounts, line.Account, out _);
+            numbers ??= [];
             if (line.BankAccount is { } number)
             {
-                BankAccounts.TryAdd(line.Account, []);
-                BankAccounts[line.Account].Add(number);
+                numbers.Add(number);
             }
         }
 

@@ -58,15 +58,48 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         await CheckFeeAccountsAsync(sheet.FeeAccounts, map, books.Asset);
         var writes = (await AccountsToOpenAsync(bookings, map, books.Asset)).Concat(bookings).Concat(sheet.MarkChanges());
         var report = new ClosingReport(sheet, statement, books, choices, balance, bank);
+        var explained = report.Explain();
+        var otherNumber = choices.Of(ReconcileOption.AllowSimilar) == "true"
+            ? null
+            : await new OtherFiles(map, file, source, scratch).FindOtherNumberAsync(statement.Account, statement.BankAccounts);
+        if (bookings.Exists(booking => booking is SubmitTransaction))
+        {
+            var isProved = tally.Refused == 0 && IsProved(statement, file.Coverage, explained);
+            EnsureMayBook(statement, otherNumber, isTrusted: isProved || map.IsConfirmed != false);
+        }
+
         string?[] warnings =
         [
-            file.Warning, sideWarning, tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused.Grouped()}" : null,
+            file.Warning, otherNumber, sideWarning,
+            tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused.Grouped()}" : null,
             choices.Of(ReconcileOption.ClosingBalance) is null ? statement.Warning : null, books.Warning, report.Warning,
         ];
         var result = new Reconciliation(
             mapText, [], tally.Shown, report.Matches(), report.OpenLines, report.OpenPostings(),
-            writes.Select(write => PlannedWrite.Of(ledger.Name, write)), report.Explain(), Warnings.Join(warnings));
+            writes.Select(write => PlannedWrite.Of(ledger.Name, write)), explained, Warnings.Join(warnings));
         return (result, writes);
+    }
+
+    // The bank's balance is a control total, if all lines count towards it. A sum of zero fits any unit and sign.
+    private static bool IsProved(BankStatement statement, Coverage coverage, ReconciledStatement explained) =>
+        coverage.DoubtOf(statement.Account, statement.Lines.Count) is null
+        || (explained.Unexplained == "0" && statement.Last <= explained.Date && !Item.Sum(statement.Lines).IsZero);
+
+    private void EnsureMayBook(BankStatement statement, string? otherNumber, bool isTrusted)
+    {
+        var option = statement.Transactions.Count > 0 ? ReconcileOption.Book : ReconcileOption.FeeAccount;
+        if (otherNumber is not null)
+        {
+            throw new ChoiceException(option, $"Nothing is booked, because {otherNumber}. If the bank has changed the number, "
+                + Wording.Of(cli: "add --allow-similar.", form: "tick 'The bank has changed the account number'."));
+        }
+
+        if (!isTrusted && choices.Of(ReconcileOption.Yes) != "true")
+        {
+            throw new ChoiceException(option, "Nothing proves this new mapping. " + Wording.Of(
+                cli: "Give a --closing-balance that leaves nothing unexplained, or check the lines' amounts and signs, and add --yes.",
+                form: "Give a closing balance that leaves nothing unexplained, or check the lines' amounts and signs, and confirm them."));
+        }
     }
 
     // Returns a warning, or null.

@@ -14,8 +14,8 @@ internal sealed class TableBalances(ImportMap map, LineReader reader, AccountId 
     private (BigInteger Balance, BigInteger Sum)? _last;
     private (long Following, long Opposite, long Other) _steps;
 
-    // Without evidence, balances have the sign of the amounts.
-    private int Sign => map.Balance is not null || _steps.Following > _steps.Opposite ? 1
+    // A mapping that names its balances or calls them a debt has signed them. Without evidence, others have the sign of the amounts.
+    private int Sign => map.Balance is not null || map.BalanceIsDebt || _steps.Following > _steps.Opposite ? 1
         : _steps.Opposite > 0 || map.Transfers is StatementTransfers { IsPositiveOut: true } ? -1
         : 1;
 

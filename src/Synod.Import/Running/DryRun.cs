@@ -8,6 +8,9 @@ internal sealed record PlannedTransaction(
     long Line, string Id, string? EffectiveAt, string Asset, IReadOnlyList<PlannedTransfer> Transfers, string? Reference,
     Metadata? Metadata)
 {
+    /// <summary>True if it debits an account with a debit limit, which a bank's line passes; else null.</summary>
+    public bool? PastLimits { get; init; }
+
     public static PlannedTransaction Of(MappedRow row)
     {
         var transaction = row.Transaction!;
@@ -18,7 +21,10 @@ internal sealed record PlannedTransaction(
             row.Asset.Value,
             [.. transaction.Transfers.Select(PlannedTransfer.Of)],
             transaction.Reference.Value is { Length: > 0 } reference ? reference : null,
-            transaction.Metadata.IsEmpty ? null : transaction.Metadata);
+            transaction.Metadata.IsEmpty ? null : transaction.Metadata)
+        {
+            PastLimits = transaction.PastLimits ? true : null,
+        };
     }
 }
 

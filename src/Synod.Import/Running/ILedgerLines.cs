@@ -23,6 +23,9 @@ internal interface ILedgerLines
     /// <summary>The asset with which the chart opens an account on its first use; null if the chart does not open it.</summary>
     Task<Asset?> FindChartAssetAsync(AccountId account);
 
+    /// <summary>True if an account has a debit limit, or will get one from the chart when it is opened.</summary>
+    Task<bool> IsLimitedAsync(AccountId account);
+
     /// <summary>False if the ledger would refuse <see cref="ImportedLine.Marker"/>: by its chart, or as a consortium.</summary>
     Task<bool> AllowsMarkerAsync();
 

@@ -66,6 +66,11 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
         IEnumerable<Doubt> ways = source.Out is not null ? OfTwoColumns(source.Out)
             : Direction is not null ? UnknownOf(Direction).Where(word => !StatusWords.IsNotBooked(word)).Select(OfWord)
             : [OfSign()];
+        if (!columns.IsOfStatementFormat)
+        {
+            ways = ways.Append(OfDebt());
+        }
+
         return source.Net is not null || source.Fees.Count > 0 ? [.. ways, OfFee(fees), .. OfOutgoing()] : ways;
     }
 
@@ -125,6 +130,32 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
             isIn == false ? [Way("out"), Way("in")] : [Way("in"), Way("out")],
             Amount(a => a with { Positive = MapVersion2.Open }));
     }
+
+    // Each file that fits as funds also fits as a debt with in and out swapped. So a debt is tried only if a person has given the
+    // direction, and at least half of the lines then go out, as on a card.
+    private Doubt OfDebt()
+    {
+        var positive = source.Out is null && Direction is null ? answers.Of(AnswerOption.Positive) : null;
+        var outgoingLead = source.Out is { } other ? LeadOfOutgoingColumn(other) : positive switch
+        {
+            "in" => (2 * Column.Negative) - Column.NonZero,
+            "out" => Column.NonZero - (2 * Column.Negative),
+            _ => -1,
+        };
+        var funds = new Choice(AnswerOption.Balances, "funds", same => same);
+        var debt = new Choice(AnswerOption.Balances, "debt", Transaction(t => t with { BalanceIsDebt = true }));
+
+        // A single balance fits both. It is then taken to have the sign of the amounts.
+        var isDebtLikely = positive == "out" && outgoingLead >= 0 && (columns.Balance is not null || columns.Table.Summaries.Count > 0);
+        return new Doubt(Asking.Never, "", isDebtLikely ? [debt, funds] : [funds, debt], same => same)
+        {
+            Tried = outgoingLead >= 0 ? 2 : 1,
+        };
+    }
+
+    private long LeadOfOutgoingColumn(ColumnStudy other) => answers.Has(AnswerOption.In, Column.Name) ? other.NonZero - Column.NonZero
+        : answers.Has(AnswerOption.In, other.Name) ? Column.NonZero - other.NonZero
+        : -1;
 
     // Null if the direction follows neither from the format, nor from words, a net amount or the signs.
     private bool? PositiveIsIn()

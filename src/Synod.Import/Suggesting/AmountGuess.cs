@@ -54,7 +54,9 @@ internal sealed class AmountGuess(StatementColumns columns)
         if (answer is not null)
         {
             var at = TableColumns.Find(columns.Table.Header, [answer], out var missing);
-            var column = missing.Count == 0 ? columns.All[at[answer]] : throw columns.Lacks($"'{answer}' of --amount", "");
+            var column = missing.Count == 0
+                ? columns.All[at[answer]]
+                : throw columns.Lacks(Wording.Of(cli: $"'{answer}' of --amount", form: $"amount '{answer}'"), "");
             return [sides.FirstOrDefault(pair => sides.Length > 1 && (pair.Column == column || pair.Out == column)) ?? SourceOf(column)];
         }
 
@@ -70,7 +72,8 @@ internal sealed class AmountGuess(StatementColumns columns)
         }
 
         var found = named.Length > 0 ? named.Select(SourceOf).ToArray() : Unnamed();
-        return found.Length > 0 ? [.. found.Take(MaxSources)] : throw columns.Lacks("amount", ". Name it with --amount");
+        var advice = Wording.Of(cli: ". Name it with --amount", form: ". Name it in a mapping of your own");
+        return found.Length > 0 ? [.. found.Take(MaxSources)] : throw columns.Lacks("amount", advice);
     }
 
     /// <summary>Sources whatever their names, for the balances to choose from.</summary>

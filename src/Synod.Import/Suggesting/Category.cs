@@ -27,7 +27,8 @@ internal sealed record Category(string Text, AccountId Account)
         var rules = columns.All.Where(column => IsSearched(column, document, columns.Table))
             .Select(column => new RuleDocument2(new Dictionary<string, JsonElement> { [column.Name] = contains }, account, account))
             .ToArray();
-        return rules.Length == 0 ? throw columns.Lacks("text that --category needs", "") : document with
+        var needed = $"text that {Wording.Of(cli: "--category", form: "a category")} needs";
+        return rules.Length == 0 ? throw columns.Lacks(needed, "") : document with
         {
             Accounts = [.. document.Accounts.Append(new(match, "debit", "unlimited")).DistinctBy(pattern => pattern.Match)],
             Rules = [.. document.Rules!.SkipLast(1), .. rules, document.Rules![^1]],

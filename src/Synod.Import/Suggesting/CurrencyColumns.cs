@@ -64,8 +64,7 @@ internal sealed class CurrencyColumns(StudiedTable table, SuggestAnswers answers
         }
 
         OpenReading[] ways = [Without(chosen, rival), Without(rival, chosen)];
-        var text = string.Join("; with ", ways.Select(way => $"{SuggestAnswers.Typed(AnswerOption.Unrelated, way.Value!)}, {way.Outcome}"));
-        return new OpenQuestion($"Which column is not the currency of '{amount.Name}'? With {text}.", ways);
+        return OpenQuestion.Choosing($"Which column is not the currency of '{amount.Name}'?", ways);
 
         OpenReading Without(ColumnStudy dropped, ColumnStudy kept) =>
             new(AnswerOption.Unrelated.Name, dropped.Name, $"line {line.Number.Grouped()} is in {kept.In(line)}");

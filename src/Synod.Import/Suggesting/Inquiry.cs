@@ -147,7 +147,8 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         && await trial.GapsAsync(document) is [var first, _, ..] && !answers.Has(AnswerOption.Unrelated, column)
             ? new OpenQuestion(
                 $"Most balances in '{column}' contradict the amounts: {first}. If the file has only some of the account's lines, "
-                + $"or that column is not a balance, add {SuggestAnswers.Typed(AnswerOption.Unrelated, column)}.",
+                + "or that column is not a balance, "
+                + Wording.Of(cli: $"add {SuggestAnswers.Typed(AnswerOption.Unrelated.Name, column)}.", form: "mark it as unrelated."),
                 [new(AnswerOption.Unrelated.Name, column, null)])
             : null;
 
@@ -166,10 +167,7 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
             .Select((choice, i) =>
                 new OpenReading(choice.Option!.Name, choice.Value, line is { } n ? $"line {n.Grouped()} {outcomes[i][n]}" : null))
             .ToArray();
-        var ways = choices.Select((choice, i) => $"{SuggestAnswers.Typed(choice.Option!, choice.Value)}{(line is null ? "" : ", ")}"
-            + readings[i].Outcome);
-        return new OpenQuestion(
-            $"{question} {(line is null ? "Say " : "With ")}{string.Join(line is null ? " or " : "; with ", ways)}.", readings);
+        return OpenQuestion.Choosing(question, readings);
     }
 
     /// <param name="Fitting">The combinations of choices that the balances bear out; all of them if there is none.</param>

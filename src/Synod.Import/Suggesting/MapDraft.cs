@@ -78,13 +78,13 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         var questions = new List<OpenQuestion>();
         if (document.Currency is null && answers.Assets.Count > 1)
         {
-            throw columns.Lacks("currency", ". Give only one --asset");
+            throw columns.Lacks("currency", $". Give only one {Wording.Of(cli: "--asset", form: "currency")}");
         }
 
         if (document.Assets[0] == MapVersion2.Open)
         {
             questions.Add(new(
-                "Which currency are the amounts in? Give it with --asset, such as --asset EUR/2.",
+                "Which currency are the amounts in?" + Wording.Of(cli: " Give it with --asset, such as --asset EUR/2.", form: ""),
                 [new(AnswerOption.Asset.Name, null, null)]));
         }
         else if (columns.All.FirstOrDefault(c => c.Name == document.Transaction.Amount.Column) is { } amount
@@ -135,8 +135,10 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
 
         if (columns.All.FirstOrDefault(c => c.Name == document.Currency && !CurrencyColumns.IsCurrency(c)) is { Name: var codes })
         {
-            suggestion = suggestion.With("currency", $"'{codes}' is read as each line's currency: give --asset for each of its codes. "
-                + $"If it is something else, add {SuggestAnswers.Typed(AnswerOption.Unrelated, codes)}.");
+            suggestion = suggestion.With("currency", $"'{codes}' is read as each line's currency: " + Wording.Of(
+                cli: "give --asset for each of its codes. "
+                    + $"If it is something else, add {SuggestAnswers.Typed(AnswerOption.Unrelated.Name, codes)}.",
+                form: "list each of its codes in the mapping's 'assets'. If it is something else, remove the mapping's 'currency'."));
         }
 
         var fees = columns.Named(ColumnRole.Fee).Count(c => c.IsMoney && !c.Says.Is(ColumnRole.Net) && c.Name != transaction.Amount.Column);
@@ -179,7 +181,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         var zone = columns.Table.Sample.Select(row => WrittenDate.Of(columns.Date.In(row)))
             .FirstOrDefault(date => date.HasDoubtfulZone && known?.ContainsKey(date.Zone) != true)?.Zone;
         return zone is null ? null : new OpenQuestion(
-            $"Which time zone is {zone} in '{columns.Date.Name}', in the form {zone}=+05:30? Give it with --zone.",
+            $"Which time zone is {zone} in '{columns.Date.Name}', in the form {zone}=+05:30?"
+                + Wording.Of(cli: " Give it with --zone.", form: ""),
             [new(AnswerOption.Zone.Name, null, null)]);
     }
 
@@ -210,7 +213,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
 
         var areWhole = money.Length > 0 && !money.Any(c => c.HasDecimals) && !columns.IsOfStatementFormat;
         return areWhole && answers.Of(AnswerOption.Units) is null
-            ? "No amount has decimals, and all are read as major units. If they are minor units, such as cents, add --units minor."
+            ? "No amount has decimals, and all are read as major units. If they are minor units, such as cents, "
+                + Wording.Of(cli: "add --units minor.", form: "set \"units\": \"minor\" in the mapping's amount.")
             : null;
     }
 
@@ -222,9 +226,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             first is not null && date.Dates.FormatOf(order)!.TryParse(date.In(first), out var day)
                 ? $"line {first.Number.Grouped()} is dated {day.ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}"
                 : null);
-        OpenReading[] ways = [Way("dmy"), Way("mdy")];
-        var text = string.Join("; with ", ways.Select(way => $"--dates {way.Value}, {way.Outcome ?? "it does"}"));
-        return new OpenQuestion($"Does the day or the month come first in '{date.Name}'? With {text}.", ways);
+        return OpenQuestion.Choosing($"Does the day or the month come first in '{date.Name}'?", [Way("dmy"), Way("mdy")]);
     }
 
     private Draft Statement(AmountSource source)

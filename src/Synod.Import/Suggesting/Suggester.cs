@@ -38,10 +38,18 @@ internal static class Suggester
             suggestion = suggestion with { Document = Category.Parse(category).AddTo(suggestion.Document, columns) };
         }
 
+        if (answers.Of(AnswerOption.Account) is null && !NamesAccounts(suggestion.Document))
+        {
+            suggestion = suggestion with { Document = suggestion.Document with { AccountAssumedFor = file.Id } };
+        }
+
         return answers.Unused.ToArray() is { Length: > 0 } unused
             ? suggestion.With("version", $"This file does not need {string.Join(" or ", unused)}.")
             : suggestion;
     }
+
+    private static bool NamesAccounts(MapDocument2 document) => document.Journal is not null
+        || Template.Parse(document.Transaction.Account).Columns.Any(column => column != document.Currency);
 
     // The rows of other tables would spoil the study of this one's columns.
     private static async Task<(TableGuess Guess, Finding[] Others)> FindTableAsync(

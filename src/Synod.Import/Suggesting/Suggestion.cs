@@ -15,16 +15,18 @@ internal sealed class SuggestAnswers(IReadOnlyList<(AnswerOption Option, string 
         .. AllOf(AnswerOption.Asset).SelectMany(list => list.Split(',')).Distinct().Select(Asset.Parse).GroupBy(Currencies.CodeOf)
             .Select(same => same.Count() == 1
                 ? same.First()
-                : throw new FormatException($"--asset names both {string.Join(" and ", same)}: give one of them")),
+                : throw new FormatException(
+                    $"{Wording.Of(cli: "--asset", form: "the currency")} names both {string.Join(" and ", same)}: give one of them")),
     ];
 
-    /// <summary>The options that were given and not needed, as they are typed.</summary>
-    public IEnumerable<string> Unused => given.Where(answer => !_used.Contains(answer)).Select(a => Typed(a.Option, a.Value));
+    /// <summary>The answers that were given and not needed, as the person gave them.</summary>
+    public IEnumerable<string> Unused => given.Where(answer => !_used.Contains(answer))
+        .Select(a => Wording.Of(cli: Typed(a.Option.Name, a.Value), form: $"the answer '{a.Option.Name}: {a.Value}'"));
 
     /// <summary>An answer as it is typed in a shell.</summary>
-    public static string Typed(AnswerOption option, string value) => value.All(c => char.IsLetterOrDigit(c) || c is '/' or '.' or '_')
-        ? $"--{option.Name} {value}"
-        : $"--{option.Name} '{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    public static string Typed(string option, string value) => value.All(c => char.IsLetterOrDigit(c) || c is '/' or '.' or '_')
+        ? $"--{option} {value}"
+        : $"--{option} '{value.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>The value of an option; null if it is not given.</summary>
     public string? Of(AnswerOption option) =>
@@ -52,13 +54,18 @@ internal sealed record OpenQuestion(string Text, IReadOnlyList<OpenReading> Read
     public IReadOnlyList<string>? Summary { get; init; }
 
     /// <summary>Asks about a part of a file that its mapping does not account for.</summary>
-    public static OpenQuestion Of(Finding finding)
+    public static OpenQuestion Of(Finding finding) => Choosing(
+        $"{char.ToUpperInvariant(finding.Fact[0])}{finding.Fact[1..]}. {finding.Question}",
+        [.. finding.Answers.Select(answer => new OpenReading(answer.Option.Name, answer.Value, null))]);
+
+    /// <summary>A question with a choice of answers. For the CLI its text lists them, and a form shows them as fields.</summary>
+    public static OpenQuestion Choosing(string question, IReadOnlyList<OpenReading> readings)
     {
-        var text = $"{char.ToUpperInvariant(finding.Fact[0])}{finding.Fact[1..]}. {finding.Question}";
-        var typed = string.Join(" or ", finding.Answers.Select(answer => SuggestAnswers.Typed(answer.Option, answer.Value)));
-        return new(
-            Wording.Of(cli: $"{text} Say {typed}.", form: text),
-            [.. finding.Answers.Select(answer => new OpenReading(answer.Option.Name, answer.Value, null))]);
+        var ways = readings.Select(way => (Typed: SuggestAnswers.Typed(way.Option, way.Value!), way.Outcome));
+        var answers = readings.All(way => way.Outcome is not null)
+            ? "With " + string.Join("; with ", ways.Select(way => $"{way.Typed}, {way.Outcome}"))
+            : "Say " + string.Join(" or ", ways.Select(way => way.Typed));
+        return new(Wording.Of(cli: $"{question} {answers}.", form: question), readings);
     }
 }
 

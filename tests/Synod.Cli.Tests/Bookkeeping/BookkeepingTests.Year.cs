@@ -17,7 +17,7 @@ public sealed partial class BookkeepingTests
         string[] accounts = ["bank", "savings", "card"];
         await books.SuggestAsync("bank", FileOf(year, "bank", 0), "--category saving=savings --category repay=card");
         await books.SuggestAsync("savings", FileOf(year, "savings", 0), "--category saving=bank");
-        await books.SuggestAsync("card", FileOf(year, "card", 0), "--positive out --gaps allow --category repay=bank");
+        await books.SuggestAsync("card", FileOf(year, "card", 0), "--positive out --category repay=bank");
         for (var month = 0; month < 12; month++)
         {
             foreach (var cheque in year.Where(move => move.IsCheque && move.Made.Month == month + 1))

@@ -134,6 +134,8 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
     {
         var (file, texts) = (BankFormats.Of(format, format == "ofx" ? "<NAME>B-51" : "B-51").Replace("107", "148"), old.Split('|'));
         file = texts.Skip(1).Aggregate(file.Replace(texts[0], later), (text, gone) => text.Replace(gone, ""));
+
+        // The table has an opening balance too, and 41.00 is missing between the two. That is a gap, which only a person can allow.
         await PayAroundMarchAsync(file, answers: format == "csv" ? "--positive in --gaps allow" : "--positive in");
 
         await books.RunAsync("reconcile", "bank", file, null, end, "0 open postings", "its balance is of 2025-05-08");

@@ -32,6 +32,10 @@ public sealed partial class Bookkeeper : IAsyncLifetime, IDisposable
     internal Task SuggestAsync(string account, string file, string answers = "--positive in") => RunAsync(
         $"import {_directory.Write("file", file)} --suggest {MapOf(account)} --account {account} --asset EUR --yes {answers}");
 
+    /// <summary>Suggests the mapping of "bank" with only some options: by default, it neither names the account nor confirms.</summary>
+    internal Task SuggestPlainlyAsync(string file, string answers = "") =>
+        RunAsync($"import {_directory.Write("file", file)} --suggest {MapOf("bank")} --asset EUR {answers}".TrimEnd());
+
     /// <summary>Runs a command on a file by an account's mapping. A null code accepts open and refused lines.</summary>
     internal Task<CliRun> RunAsync(string command, string account, string file, int? code, params string[] prints) =>
         RunAsync($"{command} --map {MapOf(account)} {_directory.Write("file", file)}", code, prints);

@@ -71,7 +71,7 @@ public class AmountTests
     [InlineData("Date,Debit,Credit\n2026-03-02,4.00,\n2026-03-03,6.00,\n2026-03-04,-1.00,\n2026-03-05,,9.00\n", "", "bank 0 in 4")]
     [InlineData("Date,Outflow,Inflow\n2026-03-02,€4.00,€0.00\n2026-03-03,€0.00,\"€1,009.00\"\n", "", "bank 100500 in 2")]
     [InlineData("Date,Debit,Credit,Balance\n2026-03-02,4.00,,14.00\n2026-03-03,,9.00,5.00\n", "", "? in Credit | in Debit")]
-    [InlineData("Date,Debit,Credit,Balance\n2026-03-02,4.00,,14.00\n2026-03-03,,9.00,5.00\n", "--in Credit --gaps allow", "bank 500 in 2")]
+    [InlineData("Date,Debit,Credit,Balance\n2026-03-02,4.00,,14.00\n2026-03-03,,9.00,5.00\n", "--in Credit", "bank 500 in 2")]
     [InlineData(Unnamed, "", "? in Charges | in Repaid")]
     [InlineData(Unnamed, "--in Repaid", "bank -2000 in 2")]
     [InlineData("2026-03-02,Garage,70.00,,30.00\n2026-03-09,Wages,,50.00,80.00\n2026-03-10,Tea,2.00,,78.00\n", "", "bank -2200 in 3")]

@@ -10,6 +10,7 @@ public class BalanceTests
     private const string Whole = Header + "2026-03-02,Tea,-4.00,2096.00\n2026-03-03,Bus,-2.00,2094.00\n";
     private const string Gap = Whole + "2026-03-05,Tea,-4.00,590.00\n";
     private const string Missing = "1,500.00 is missing before line 4: its balance is 590.00, and the lines lead to 2,090.00";
+    private const string Card = Header + "2026-03-02,Tea,4.00,104.00\n2026-03-03,Hat,40.00,144.00\n2026-03-04,Repaid,-9.00,135.00\n";
     private const string Plain = "Date,Text,Amount\n";
     private const string Lines = "2026-03-02,Tea,-4.00\n2026-03-03,Bus,-2.00\n";
 
@@ -38,6 +39,52 @@ public class BalanceTests
     [Fact]
     public async Task An_answer_that_the_balances_contradict_stops_the_import() => Assert.Contains(
         "in and out are swapped", await Downloads.ObjectionAsync(await Downloads.MapOfAsync(Whole, Euro + " --positive out"), Whole));
+
+    [Theory]
+    [InlineData(Card, "--positive out", -3500)]
+    [InlineData(Card, "--balances debt", -3500)]
+    [InlineData(Card + "2026-03-05,Repaid,-140.00,5.00 CR\n", "--positive out", 10500)]
+    [InlineData(Header + "2026-03-02,Tea,-4.00,104.00\n2026-03-03,Bus,-2.00,106.00\n", "--positive in", -600)]
+    [InlineData(Header + "2026-03-02,Tea,4.00,-104.00\n2026-03-03,Bus,2.00,-106.00\n", "--positive out", -600)]
+    [InlineData("Opening balance,100.00\n" + Plain + "2026-03-02,Tea,4.00\n,Closing balance,104.00\n", "--positive out", -400)]
+    [InlineData(Whole, "--positive out --balances debt", 600)]
+    public async Task The_balances_of_a_card_prove_its_mapping(string file, string answers, int change)
+    {
+        var (_, run) = await Downloads.TryAsync(Encoding.UTF8.GetBytes(file), $"{Euro} {answers}");
+
+        Assert.Equal((null, null), (run!.Confirmation, run.Warning));
+        Assert.Equal(($"{change}", "balances"), (run.Checks[0].NetChange, run.Checks[0].CheckedBy));
+    }
+
+    [Fact]
+    public async Task A_debt_is_checked_for_gaps_and_for_a_change_of_signs()
+    {
+        const string Gapped = Card + "2026-03-05,Bus,2.00,150.00\n";
+        var map = await Downloads.MapOfAsync(Card, Euro + " --positive out");
+
+        Assert.Equal("? gaps allow", await Downloads.OutcomeAsync(Gapped, Euro + " --positive out"));
+        Assert.Equal(
+            "13.00 is missing before line 5: its balance is 150.00, and the lines lead to 137.00",
+            await Downloads.ObjectionAsync(map, Gapped));
+        Assert.Contains(
+            "in and out are swapped",
+            await Downloads.ObjectionAsync(map, Header + "2026-04-02,Tea,-4.00,139.00\n2026-04-03,Bus,-2.00,141.00\n"));
+    }
+
+    [Fact]
+    public async Task A_debt_whose_lines_mostly_come_in_is_a_question() =>
+        Assert.Equal("? balances debt", await Downloads.OutcomeAsync(Whole, Euro + " --positive out"));
+
+    [Fact]
+    public async Task A_marked_figure_in_a_row_of_balances_proves_the_mapping()
+    {
+        const string File = "Date;Debit;Credit;Text\n2026-03-01;;1.100,00|;Opening balance\n2026-03-02;4,00;;Tea\n2026-03-03;;9,00;Gift\n"
+            + "2026-03-31;;1.105,00;Closing balance\n";
+
+        var (_, run) = await Downloads.TryAsync(Encoding.UTF8.GetBytes(File), Euro);
+
+        Assert.Equal((null, "500", "balances"), (run!.Confirmation, run.Checks[0].NetChange, run.Checks[0].CheckedBy));
+    }
 
     [Fact]
     public async Task Gaps_in_most_lines_are_a_question_and_a_short_refusal()

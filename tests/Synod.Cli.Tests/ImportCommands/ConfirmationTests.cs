@@ -45,6 +45,23 @@ public sealed class ConfirmationTests(Bookkeeper books) : IClassFixture<Bookkeep
         Assert.Equal(0m, await books.BalanceAsync("bank"));
     }
 
+    [Theory]
+    [InlineData(Plain, "", 0)]
+    [InlineData(Plain, "--closing-balance 60.00", 0)]
+    [InlineData(Plain, "--closing-balance 0 --closing-date 2025-03-01", 0)]
+    [InlineData(Plain, "--closing-balance 64.00", -4)]
+    [InlineData(Plain, "--yes", -4)]
+    [InlineData(Proved, "", -4)]
+    public async Task A_reconciliation_books_by_a_new_mapping_only_with_a_proof_or_a_yes(string text, string options, int balance)
+    {
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(text);
+
+        await books.RunAsync($"reconcile --book 2 --save {options}".TrimEnd(), "bank", text, balance == 0 ? 2 : 5);
+
+        Assert.Equal(balance, await books.BalanceAsync("bank"));
+    }
+
     [Fact]
     public async Task A_new_kind_in_the_last_line_stops_the_import_before_its_first_batch()
     {

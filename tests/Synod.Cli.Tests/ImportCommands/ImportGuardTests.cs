@@ -55,6 +55,61 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         Assert.Equal((991m, 491m), (await books.BalanceAsync("bank"), await books.BalanceAsync("savings")));
     }
 
+    [Fact]
+    public async Task A_second_table_that_shares_no_line_needs_its_account_named()
+    {
+        const string Savings = Header + "2025-11-05,From current,3.50\n2025-11-14,Interest,500.00\n";
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(Early, "--yes");
+        await books.RunAsync("import", "bank", Early, 0, "3 new");
+        await books.SuggestPlainlyAsync(Savings, "--yes --positive in");
+
+        await books.RunAsync("import", "bank", Savings, 5, "0 new, 0 already there, 2 refused", "other-account", "--account bank");
+        await books.SuggestAsync("bank", Savings);
+        await books.RunAsync("import", "bank", Savings, 0, "2 new");
+    }
+
+    [Fact]
+    public async Task Later_overlapping_and_repeated_tables_need_no_account()
+    {
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(Early, "--yes");
+        await books.RunAsync("import", "bank", Early, 0, "3 new");
+
+        await books.RunAsync("import", "bank", Header + Fee, 0, "1 new");
+        await books.RunAsync("import", "bank", Early, 0, "3 already there");
+        await books.SuggestPlainlyAsync(Late, "--yes");
+        await books.RunAsync("import", "bank", Late, 0, "1 new, 2 already there");
+    }
+
+    [Fact]
+    public async Task A_reconciliation_books_no_line_of_another_bank_account()
+    {
+        var savings = Swift("10020030/7654321", 500, "Interest");
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", savings);
+        await books.RunAsync("import", "bank", Swift("10020030/1234567", 1000, "Invoice"), 0);
+
+        await books.RunAsync("reconcile", "bank", savings, 5, "Warning: the file is of bank account 10020030/7654321");
+        await books.RunAsync("reconcile --book 1 --save", "bank", savings, 2, "has the lines of 10020030/1234567", "--allow-similar");
+        Assert.Equal(991, await books.BalanceAsync("bank"));
+
+        await books.RunAsync("reconcile --book 1 --save --allow-similar", "bank", savings, null);
+        Assert.Equal(1491, await books.BalanceAsync("bank"));
+    }
+
+    [Fact]
+    public async Task A_cards_debt_is_compared_with_the_ledger_as_a_negative_balance()
+    {
+        const string Card = Running + "2025-11-01,Tea,4.00,104.00\n2025-11-02,Hat,40.00,144.00\n";
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(Card, "--positive out");
+
+        await books.RunAsync("import", "bank", Card, 0, "the ledger has -44.00 EUR and the bank -144.00 EUR");
+        await books.PayAsync("opening", -100, "2025-10-31");
+        await books.RunAsync("import", "bank", Card, 0, Checked);
+    }
+
     [Theory]
     [InlineData("giro", "--positive in")]
     [InlineData("bank", "--positive out")]

@@ -189,7 +189,7 @@ public partial class Scenario
         var suggested = await PreviewAsync(
             File, "account=my:bank", "accounts=none", "asset=USD", "dates=dmy", "encoding=utf-8", "amount=Amount", "positive=in", "in=Up",
             "out=Down", "fee=extra", "booked=Fine", "not-booked=Nope", "deduct=Tip", "add=Rebate", "unrelated=Discount",
-            "units=major", "category=rent=rents", "outgoing=gross", "skip=Notes", "gaps=refuse", "zone=IST=+05:30")
+            "units=major", "category=rent=rents", "outgoing=gross", "skip=Notes", "gaps=refuse", "zone=IST=+05:30", "balances=funds")
             .Is(200, "questions=[]", "transactions.0.transfers.*.credit=rents my:bank my:bank income");
 
         await PreviewAsync(File, "mapping=" + suggested["mapping"]).Is(200, "transactions=" + suggested["transactions"]);
@@ -243,7 +243,7 @@ public partial class Scenario
         string[] choices =
         [
             "account=my:ada", "accept=fee", "fee-account=my:fees", "match=4=my:c", "book=5", "clear=my:opening", "days=3",
-            "since=2025-03-01",
+            "since=2025-03-01", "yes=true", "allow-similar=true",
         ];
 
         await ImportAsync().Is(200, "new=2", "refusedLines.*.problem=similar-transaction similar-transaction");

@@ -105,6 +105,35 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Only_lines_that_debit_a_limited_account_have_pastLimits()
+    {
+        const string File = "Date,Text,Amount (EUR)\n2026-03-02,Tea,-4.00\n2026-03-03,Pay,9.00\n";
+        var account = JsonNode.Parse("""
+            {"id": "expenses", "asset": "EUR/2", "normalSide": "debit", "overdraft": "unlimited"}
+            """);
+        var limit = JsonNode.Parse("""{"debitLimits": [{"per": "day", "amount": "100", "capsIncoming": true}]}""");
+        (await _http.PostAsJsonAsync("/v1/ledgers/home/accounts", account)).EnsureSuccessStatusCode();
+        (await _http.PatchAsJsonAsync("/v1/ledgers/home/accounts/expenses", limit)).EnsureSuccessStatusCode();
+
+        var transactions = (await PreviewAsync(File))["transactions"]!.AsArray();
+
+        Assert.Equal([true, null], transactions.Select(transaction => (bool?)transaction!["pastLimits"]));
+    }
+
+    [Theory]
+    [InlineData(Card)]
+    [InlineData("Date,Text,Amount\n01/02/2026 10:00 IST,Tea,-4.00\n")]
+    [InlineData("Date,Text,Amount (EUR)\n2026-03-02,Tea,-4.00\n")]
+    [InlineData("Date,Amount (EUR),Balance\n2026-03-02,-4.00,1.00\n2026-03-03,-4.00,1.00\n2026-03-04,-4.00,1.00\n")]
+    public async Task Questions_name_no_option_of_the_CLI(string text)
+    {
+        var questions = (await SendAsync(HttpStatusCode.OK, Route, Form(Encoding.UTF8.GetBytes(text))))["questions"]!.AsArray();
+
+        Assert.NotEmpty(questions);
+        Assert.All(questions, question => Assert.DoesNotContain("--", (string?)question!["text"], StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_question_comes_with_its_readings_and_is_answered_by_a_part()
     {
         var open = await PreviewAsync(Card);

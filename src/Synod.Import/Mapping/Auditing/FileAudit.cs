@@ -15,7 +15,7 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
     public static async Task<FileAudit> RunAsync(ImportMap map, StatementFile file, FoundTable table, Func<ImportMap, MappedFile> open)
     {
         var unread = new UnreadRecords();
-        var (gaps, coverage) = await FileProof.CheckAsync(map, file, table, unread, open);
+        var (gaps, coverage, isOpposite) = await FileProof.CheckAsync(map, file, table, unread, open);
         await using var lines = open(map);
         List<Finding> findings = [.. unread.FindAllBut(map.Skipped), .. await FindOtherTablesAsync(map, file, table)];
 
@@ -23,7 +23,10 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
         if (findings.Count == 0)
         {
             findings.AddRange(await FindMisreadingsAsync(map, table.Header, lines, coverage));
-            findings.AddRange(gaps.Length > 0 && !map.AllowsGaps ? [Finding.OfGaps(gaps)] : []);
+            if (gaps.Length > 0 && !map.AllowsGaps)
+            {
+                findings.Add(isOpposite ? Finding.OfOppositeBalances(gaps[0], map.BalanceIsDebt) : Finding.OfGaps(gaps));
+            }
         }
 
         return new FileAudit(findings, gaps, coverage);

@@ -1,22 +1,25 @@
 namespace Synod.Import;
 
-/// <summary>Checks a file's lines against its own balances. Only a table that has balances is read for that.</summary>
-internal static class FileProof
+/// <summary>The result of checking a file's lines against its own balances.</summary>
+/// <param name="Gaps">The places where the lines do not add up.</param>
+/// <param name="Coverage">The lines that do.</param>
+/// <param name="IsOpposite">True if the balances move against the amounts.</param>
+internal sealed record FileProof(string[] Gaps, Coverage Coverage, bool IsOpposite = false)
 {
     // A table that has opening and closing balances begins with one of them.
     private const int FirstRows = 5;
 
-    /// <summary>The places where the file's lines do not add up, and the lines that do.</summary>
+    /// <summary>Checks a file. Only a table that has balances is read for that.</summary>
     /// <param name="unread">Gets the records that have an amount and are not lines.</param>
     /// <param name="open">Opens the table by a mapping.</param>
-    public static async Task<(string[] Gaps, Coverage Coverage)> CheckAsync(
+    public static async Task<FileProof> CheckAsync(
         ImportMap map, StatementFile file, FoundTable table, UnreadRecords unread, Func<ImportMap, MappedFile> open)
     {
         if (map.File.Format is not ("csv" or "xlsx"))
         {
             await using var mapped = open(map);
             var (gaps, coverage) = StatementSums.Check(file.Lines(map.File, unread), mapped.Read);
-            return ([.. gaps], coverage);
+            return new([.. gaps], coverage);
         }
 
         var others = TableColumns.Names(table.Header).Except(map.Transfers.Columns).Except(map.Unrelated ?? []);
@@ -29,11 +32,11 @@ internal static class FileProof
         var first = await table.Reading.Read().Take(table.RowsAbove + FirstRows).ToArrayAsync(file.Cancel);
         if (map.Journal is not null || (map.Balance is null && first.All(row => SummaryWords.Of(row.Fields) == Summary.None)))
         {
-            return ([], new Coverage());
+            return new([], new Coverage());
         }
 
         await using var lines = open(map);
         var check = await lines.CheckAsync(first.Take(table.RowsAbove));
-        return ([.. check.Warnings], check.Coverage);
+        return new([.. check.Warnings], check.Coverage, check.IsOpposite);
     }
 }
