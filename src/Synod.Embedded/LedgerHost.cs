@@ -110,7 +110,7 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
             Warn(warning);
         }
 
-        return store.OpenLedgers(_options.ToShardOptions(), _options.WarnAt, _time, _logs, memberships: null, _witnesses);
+        return store.OpenLedgers(new ShardOptions(_options), _options.WarnAt, _time, _logs, memberships: null, _witnesses);
     }
 
     private void Warn(string warning) => LogWarning(_logs.CreateLogger<LedgerHost>(), warning);

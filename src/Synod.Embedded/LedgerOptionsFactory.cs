@@ -50,7 +50,7 @@ internal sealed class LedgerOptionsFactory(
                 StoreOptions.Problem(options.Acceptors, null) is { } count ? $"Acceptors is wrong. {count}" : null,
                 StoreOptions.Problem(null, options.Origin) is { } origin ? $"Origin is wrong. {origin}" : null,
                 options.WarnAt.Fault() is { } threshold ? "WarnAt:" + threshold : null,
-                .. options.ToShardOptions().FindFaults().Select(fault => fault.Describe(fault.Option)),
+                .. options.FindFaults().Select(fault => fault.Describe(fault.Option)),
                 retry.MaxAttempts < 1 ? $"Client:Retry:MaxAttempts must be at least 1, not {retry.MaxAttempts}." : null,
                 CallLimits.FindFault(options.Client) is { } limit ? "Client:" + limit : null,
                 Negative(nameof(retry.TotalTime), retry.TotalTime),

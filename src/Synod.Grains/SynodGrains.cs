@@ -22,7 +22,10 @@ public static class SynodGrains
     {
         silo.UseShardOptions(_ => options ?? new ShardOptions());
         silo.Services.AddSingleton(ports);
-        silo.Services.AddSingleton(services => new BackgroundTasks(services.GetRequiredService<ILogger<BackgroundTasks>>()));
+        silo.Services.AddSingleton(CreateParts);
+        silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Background);
+        silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Clock);
+        silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Format);
         silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
         silo.Services.AddSingleton<RefusedCalls>();
         silo.Services.AddSingleton(services => CallAdmission.CreateLimiter(() => services.GetRequiredService<SiloShards>().Memory.Share));
@@ -36,7 +39,6 @@ public static class SynodGrains
         silo.Services.Insert(0, ServiceDescriptor.Singleton<IIncomingGrainCallFilter, CallAdmission>());
         silo.Services.AddSingleton<IGrainPropertiesProvider, LedgerMark.Publisher>();
         silo.Services.AddSingleton<LedgerSilos>();
-        silo.Services.AddSingleton(CreateFormatGate);
         silo.Services.AddSingleton<ShardLocations>();
         silo.Services.AddSingleton<ComputedDirectory>();
         silo.AddGrainDirectory(ComputedDirectory.Name, (services, _) => services.GetRequiredService<ComputedDirectory>());
@@ -49,7 +51,7 @@ public static class SynodGrains
         silo.Services.AddSingleton<LeaderMemory>();
         silo.Services.AddSingleton<LocalShards>();
         silo.Services.AddSingleton<ISiloCluster, SiloCluster>();
-        silo.Services.AddSingleton(services => services.GetRequiredService<ClusterPorts>().ToSiloPorts());
+        silo.Services.AddSingleton(services => StandbySettingsOf(services.GetRequiredService<ClusterPorts>()));
         silo.Services.AddSingleton<SiloShards>();
         silo.Services.AddSingleton<SiloReadiness>();
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, SlotStorage>();
@@ -104,18 +106,24 @@ public static class SynodGrains
     internal static ISiloBuilder GuardManagementGrain(this ISiloBuilder silo) =>
         silo.Configure<DedicatedSiloOptions>(options => options.IsDedicated = true);
 
-    private static FormatGate CreateFormatGate(IServiceProvider services)
+    private static HostParts CreateParts(IServiceProvider services)
     {
-        var ports = services.GetRequiredService<ClusterPorts>();
         var silos = services.GetRequiredService<LedgerSilos>();
-        var gate = new FormatGate(ports.Format, ClusterPorts.SiloTime)
+        var role = new HostRole { Name = LedgerSilos.NameOf(silos.Here), ClockId = Guid.NewGuid(), Peers = silos };
+        return new HostParts(
+            services.GetRequiredService<ClusterPorts>(), services.GetRequiredService<ShardOptions>(),
+            services.GetRequiredService<ILoggerFactory>(), role);
+    }
+
+    private static StandbySettings StandbySettingsOf(ClusterPorts ports)
+    {
+        var readers = new AcceptorView(
+            ports.Acceptors, (number, shard) => ports.Votes.VotesOf(number) is { } votes ? new VoteReader(shard, votes) : null);
+        return new StandbySettings(readers)
         {
-            MaxFormat = services.GetRequiredService<ShardOptions>().MaxFormat,
-            ProcessName = LedgerSilos.NameOf(silos.Here),
-            Log = services.GetRequiredService<ILogger<FormatGate>>(),
-            Peers = silos,
+            FailoverAfter = ports.FailoverAfter,
+            ReplaysAtOnce = Environment.ProcessorCount,
+            HasGauges = ports.HasGauges,
         };
-        gate.LogWarnings();
-        return gate;
     }
 }

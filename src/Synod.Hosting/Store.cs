@@ -76,20 +76,23 @@ public abstract class Store : IAsyncDisposable
         () => DiskUsage.Measure(Index, AcceptorDirectories), BackupNote, thresholds, TimeProvider.System,
         logs.CreateLogger<StoreMonitor>(), () => IndexWarnings);
 
-    /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
-    public LocalLedgers CreateLedgers(
-        TimeProvider time, ILoggerFactory logs, ShardOptions? options = null, IMemberships? memberships = null,
-        IWitnesses? witnesses = null) => new(
-        new LocalPorts(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
+    /// <summary>Creates the ports through which a server or a silo uses this store.</summary>
+    public HostPorts CreatePorts(TimeProvider time, IWitnesses? witnesses) =>
+        new(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
             Followers = new HttpFollowerProbe(),
             Format = Format,
-            Memberships = memberships,
             Mending = Mending,
-            PassingWarnings = () => AllWarnings,
+            Warnings = () => AllWarnings,
             Witnesses = witnesses,
-        },
+        };
+
+    /// <summary>Creates the ledgers of a process that leads all shards, and stands by when it is deposed. They are not started.</summary>
+    public LocalLedgers CreateLedgers(
+        TimeProvider time, ILoggerFactory logs, ShardOptions? options = null, IMemberships? memberships = null,
+        IWitnesses? witnesses = null) => new(
+        CreatePorts(time, witnesses) with { Memberships = memberships },
         (options ?? new ShardOptions()) with { WhenDeposed = WhenDeposed.StandBy },
         logs);
 

@@ -33,7 +33,7 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 }
 
 /// <summary>A <see cref="TablesStore"/> whose slots are grains. Silos on any number of machines share it.</summary>
-public sealed class TablesSiloStore : ForwardingSiloStore
+public sealed class TablesSiloStore : SiloStore
 {
     private readonly TablesStore _store;
 
@@ -76,15 +76,10 @@ public sealed class TablesSiloStore : ForwardingSiloStore
     }
 
     /// <inheritdoc/>
-    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => Tables.Acceptors
-        .Where(acceptor => acceptor.Store is not null)
-        .ToDictionary(acceptor => acceptor.Number, acceptor => CreateLateSlotStorage(acceptor.Number, services));
-
-    /// <inheritdoc/>
     /// <remarks>It verifies the account first: Orleans creates a missing table, in which lost votes would read as empty slots.</remarks>
-    public override IGrainStorage CreateLateSlotStorage(int acceptor, IServiceProvider services) => new LateGrainStorage(
+    public override IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services) => new LateGrainStorage(
         async () => CreateProvider(acceptor, await Tables.VerifyAsync(acceptor, CancellationToken.None), services),
-        () => Acceptors.Plan.Find(acceptor)?.At, TimeProvider.System);
+        () => Store.Acceptors.Plan.Find(acceptor)?.At, TimeProvider.System);
 
     private AzureTableGrainStorage CreateProvider(int acceptor, string connection, IServiceProvider services)
     {

@@ -5,7 +5,9 @@ namespace Synod.Silo;
 /// <summary>A silo's open store, and the parts of its cluster that depend on the kind of store.</summary>
 internal interface IClusterKind
 {
-    SiloStore Store { get; }
+    SiloStore SiloStore { get; }
+
+    Store Store => SiloStore.Store;
 
     /// <summary>The service id, which client apps name too.</summary>
     string ServiceId { get; }

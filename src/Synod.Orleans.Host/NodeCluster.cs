@@ -5,14 +5,15 @@ using Synod.Orleans;
 namespace Synod.Silo;
 
 /// <summary>Silos that are nodes: each has an acceptor on its disk, and they decide the list of silos.</summary>
-internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
+internal sealed class NodeCluster(IndexedNode store) : IClusterKind
 {
     // A flush of this node's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
     private const int MinThreadsOfMachine = 8;
 
     private static readonly TimeSpan AcceptorTimeout = TimeSpan.FromSeconds(1);
 
-    public SiloStore Store => store;
+    // A node's acceptor is reached over the network, and is itself the only writer of its votes.
+    public SiloStore SiloStore { get; } = new(store) { HasSlotGrains = false, ListenToVotes = store.Machines.ListenToVotes };
 
     public string ServiceId => ServiceIds.Default;
 
@@ -25,7 +26,7 @@ internal sealed class NodeCluster(NodeSiloStore store) : IClusterKind
         ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfMachine), completions);
         var waiting = new WaitingGateway(output);
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
-        return new NodeCluster(await NodeSiloStore.OpenAsync(machine, waiting.Report, onWait, cancellationToken));
+        return new NodeCluster(await IndexedNode.OpenAsync(machine, waiting.Report, onWait, cancellationToken));
     }
 
     public string Describe() =>

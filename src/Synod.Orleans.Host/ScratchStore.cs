@@ -1,16 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
-using Orleans.Storage;
-using Synod.Grains;
-using Synod.Orleans;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Silo;
 
 /// <summary>The store of a <see cref="WarmUp"/>, with a new key and origin. Its directory is deleted when it is disposed of.</summary>
 /// <param name="parent">Where it makes its directory.</param>
-internal sealed class ScratchStore(string parent) : SiloStore
+internal sealed class ScratchStore(string parent) : Store
 {
     private const int Nodes = 3;
     private const string LockName = "rehearsal.lock";
@@ -33,8 +30,6 @@ internal sealed class ScratchStore(string parent) : SiloStore
     public override IShardIndex Index => _open.Index;
 
     public override ICheckpointSigner Signer => _open.Signer;
-
-    protected internal override bool HasGauges => false;
 
     /// <summary>Deletes the directories that killed processes of this user have left. It leaves those that it cannot delete.</summary>
     public static void DeleteAbandoned(string parent)
@@ -81,10 +76,6 @@ internal sealed class ScratchStore(string parent) : SiloStore
         _owned = index;
         _open = (first.Id, first.Origin, first.Acceptors, index, first.Signer);
     }
-
-    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => _nodes.Length == 0
-        ? new Dictionary<int, IGrainStorage> { [1] = new VotesAsGrainStorage(Acceptors.VotesOf(1)!) }
-        : [];
 
     public override async ValueTask DisposeAsync()
     {

@@ -15,12 +15,6 @@ internal sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, str
     /// <summary>The port on which this node listens for votes; null for the one that all of <see cref="Machines"/> have.</summary>
     public int? NodePort { get; init; }
 
-    /// <summary>How many acceptors a new store gets; null for one. An existing store keeps its number.</summary>
-    public int? Acceptors { get; init; }
-
-    /// <summary>The prefix of the checkpoints' origins in a new store; null for a name made of its id.</summary>
-    public string? Origin { get; init; }
-
     /// <summary>The service id of a new store, which client apps name too; null for <c>synod</c>. An existing store keeps its id.</summary>
     public string? ServiceId { get; init; }
 

@@ -69,7 +69,7 @@ internal sealed class StockHosts : ISiloHosts
         return builder.Build();
     }
 
-    private WebApplication BuildGateway(SiloProgram.Stock program, SiloOptions options, SiloStore store, GatewayHost host)
+    private WebApplication BuildGateway(SiloProgram.Stock program, SiloOptions options, Store store, GatewayHost host)
     {
         var ledgers = Services.GetRequiredService<ILedgerService>();
         var subscriptions = Services.GetRequiredService<SubscriptionMonitor>();

@@ -43,7 +43,7 @@ internal static class SynodCluster
         silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.ActivationManagement, clock);
 
         DetectFailures(silo, options, clock);
-        silo.AddSynodLedger(kind.Store, access).UseShardOptions(_ => options.ToShardOptions());
+        silo.AddSynodLedger(kind.SiloStore, access).UseShardOptions(_ => new ShardOptions(options));
         if (options.Program is SiloProgram.Application { Grains.Count: > 0 })
         {
             // Not dedicated, since the old grain types "ledger" and "directory" are those of an application's classes with these names.

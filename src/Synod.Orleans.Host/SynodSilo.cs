@@ -70,7 +70,7 @@ internal sealed class SynodSilo : IAsyncDisposable
             RequireFree(SynodCluster.ListeningAddress(options), options.GatewayPort);
             var host = new GatewayHost(options, options.Urls, output, isCertificateForOthers: true);
             var kind = await OpenStoreAsync(options, machine, host, output, cancellationToken);
-            store = kind.Store;
+            store = kind.SiloStore;
             var hosts = BuildHosts(options, kind, host, output);
             silo = new SynodSilo(hosts, store, indexLock, output);
             if (ownsProcess && !options.IsAlone)
@@ -84,7 +84,7 @@ internal sealed class SynodSilo : IAsyncDisposable
 
             silo.Lifetime.ApplicationStopping.Register(onStopping);
             await hosts.StartAsync(cancellationToken);
-            if (store.Upgraded is not null)
+            if (kind.Store.Upgraded is not null)
             {
                 // This read notices an upgrade that began before the silo was listed.
                 await hosts.Services.GetRequiredService<FormatGate>().TryReadAsync();
@@ -132,7 +132,7 @@ internal sealed class SynodSilo : IAsyncDisposable
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Lifetime.ApplicationStopping);
         var stopping = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
-        await Task.WhenAny(stopping, _store.Upgraded ?? stopping);
+        await Task.WhenAny(stopping, _store.Store.Upgraded ?? stopping);
         Lifetime.StopApplication();
         await _hosts.DrainAsync();
         await _output.WriteLineAsync("Leaving");
@@ -142,7 +142,7 @@ internal sealed class SynodSilo : IAsyncDisposable
             throw new SiloStartException(fence.Message);
         }
 
-        if (_store.Upgraded is { IsCompleted: true } upgraded)
+        if (_store.Store.Upgraded is { IsCompleted: true } upgraded)
         {
             throw new SiloStartException(await upgraded);
         }
@@ -178,7 +178,7 @@ internal sealed class SynodSilo : IAsyncDisposable
         }
         catch
         {
-            await store.DisposeAsync();
+            await kind.SiloStore.DisposeAsync();
             throw;
         }
     }
@@ -236,7 +236,7 @@ internal sealed class SynodSilo : IAsyncDisposable
 
     private async Task ReportAsync(SiloOptions options, IClusterKind kind)
     {
-        foreach (var warning in _store.Warnings)
+        foreach (var warning in kind.Store.Warnings)
         {
             await _output.WriteLineAsync("Warning: " + warning);
         }

@@ -11,7 +11,7 @@ namespace Synod.Silo;
 /// <param name="indexPath">The directory of this silo's index.</param>
 internal sealed class TableCluster(SiloStore store, SharedTables tables, string indexPath, SiloOptions options) : IClusterKind
 {
-    public SiloStore Store => store;
+    public SiloStore SiloStore => store;
 
     public string ServiceId => tables.ServiceId;
 
@@ -56,7 +56,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
     }
 
     public string Describe() =>
-        $"Data in {store.Place}, {StartReport.Count(tables.Acceptors.Count, "acceptor")}, origin {store.Origin}, "
+        $"Data in {store.Store.Place}, {StartReport.Count(tables.Acceptors.Count, "acceptor")}, origin {tables.Origin}, "
         + $"index in {indexPath}";
 
     public void UseMembership(ISiloBuilder silo, TimeSpan probeTimeout, TimeProvider clock)

@@ -56,7 +56,7 @@ internal static class WarmUp
     {
         await using var store = new ScratchStore(parent);
         await store.OpenAsync(onNodes, stop);
-        using var silo = BuildSilo(store, serializer);
+        using var silo = BuildSilo(new SiloStore(store) { HasSlotGrains = !onNodes, HasGauges = false }, serializer);
         try
         {
             await silo.StartAsync(stop);
@@ -107,7 +107,7 @@ internal static class WarmUp
             // No message goes to the advertised port, since the silo is alone. The port that it listens on admits only its own key.
             silo.UseLocalhostClustering(siloPort: 1, gatewayPort: 0, serviceId: Ledger, clusterId: Ledger);
             silo.Configure<EndpointOptions>(endpoints => endpoints.SiloListeningEndpoint = new IPEndPoint(IPAddress.Loopback, 0));
-            silo.UseTlsBetweenSilos(store.Signer);
+            silo.UseTlsBetweenSilos(store.Store.Signer);
             silo.Configure<SiloMessagingOptions>(messaging => messaging.WaitForMessageToBeQueuedForOutboundTime = TimeSpan.Zero);
             silo.AddIncomingGrainCallFilter(new AsIfRemote(serializer));
             silo.AddSynodLedger(store, access: null);

@@ -1,5 +1,3 @@
-using Orleans.Storage;
-using Synod.Grains;
 using Synod.Hosting;
 using Synod.Storage.Postgres;
 using Synod.Storage.Sqlite;
@@ -9,7 +7,7 @@ namespace Synod.Orleans.Postgres;
 
 /// <summary>A store on PostgreSQL whose slots are grains.</summary>
 /// <remarks>Orleans' own PostgreSQL storage has no unique key, so two first writes of a slot could both succeed.</remarks>
-internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backend) : ForwardingSiloStore(store)
+internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backend) : SiloStore(store)
 {
     public SharedTables Tables { get; } = store.Tables;
 
@@ -41,13 +39,6 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
             throw;
         }
     }
-
-    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => Tables.Acceptors
-        .Where(acceptor => acceptor.Store is not null)
-        .ToDictionary(acceptor => acceptor.Number, IGrainStorage (acceptor) => new VotesAsGrainStorage(acceptor.Store!));
-
-    public override IGrainStorage? CreateLateSlotStorage(int acceptor, IServiceProvider services) =>
-        Acceptors.VotesOf(acceptor) is { } votes ? new VotesAsGrainStorage(votes) : null;
 
     public override async ValueTask DisposeAsync()
     {

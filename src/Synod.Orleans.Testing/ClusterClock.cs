@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
 using Synod.Embedded;
-using Synod.Grains;
 
 namespace Synod.Orleans.Testing;
 
@@ -26,7 +25,7 @@ internal sealed class ClusterClock(TimeProvider clock) : ConfigurationProvider, 
     // A silo that sees its first block after a large step would otherwise take that step for a wrong clock, and refuse writes.
     private static Task AcceptAsync(IServiceProvider silo, CancellationToken cancellationToken)
     {
-        silo.GetService<ClusterPorts>()?.Clock.Accept();
+        silo.GetService<ProcessClock>()?.Accept();
         return Task.CompletedTask;
     }
 

@@ -16,6 +16,9 @@ namespace Synod.Orleans.Testing;
 /// </remarks>
 internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, IConfigurationSource
 {
+    // The smallest set in which a majority differs from all.
+    private const int DefaultAcceptors = 3;
+
     private readonly MemoryReminderTable _reminders = new();
     private MemoryStore? _store;
 
@@ -49,9 +52,12 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
-    private Task<SiloStore> OpenAsync(SynodSiloOptions options, int siloPort, CancellationToken cancellationToken) =>
-        Task.FromResult<SiloStore>(new MemorySiloStore(
-            LazyInitializer.EnsureInitialized(ref _store, () => new MemoryStore(options.Acceptors ?? 1, options.Origin)), slotGrains));
+    private Task<SiloStore> OpenAsync(SynodSiloOptions options, int siloPort, CancellationToken cancellationToken)
+    {
+        var shared = LazyInitializer.EnsureInitialized(
+            ref _store, () => new MemoryStore(options.Acceptors ?? DefaultAcceptors, options.Origin));
+        return Task.FromResult(new SiloStore(new MemoryStoreView(shared)) { HasSlotGrains = slotGrains });
+    }
 
     /// <summary>Finds the store in the configuration of a <see cref="TestCluster"/>'s silo.</summary>
     internal sealed class Configurator : IHostConfigurator

@@ -14,7 +14,7 @@ internal sealed partial class HostedStore : IAsyncDisposable
         options.Value.OnWait = warning => LogWaiting(log, warning);
 
         // Blocks: Orleans builds the silo's manifest, which names the store, in a constructor that runs before any hosted service.
-        (Store, Access) = Task.Run(() => OpenAsync(options.Value, silo.SiloAddress.Endpoint.Port, host.ApplicationStopping))
+        (SiloStore, Access) = Task.Run(() => OpenAsync(options.Value, silo.SiloAddress.Endpoint.Port, host.ApplicationStopping))
             .GetAwaiter().GetResult();
         if (Store.IsNew)
         {
@@ -27,32 +27,35 @@ internal sealed partial class HostedStore : IAsyncDisposable
         }
     }
 
-    public Store Store { get; }
+    public SiloStore SiloStore { get; }
+
+    public Store Store => SiloStore.Store;
 
     /// <summary>The keys of callers, and the rule for callers while the store has none.</summary>
     public AccessControl Access { get; }
 
-    public ValueTask DisposeAsync() => Store.DisposeAsync();
+    public ValueTask DisposeAsync() => SiloStore.DisposeAsync();
 
-    private static async Task<(Store, AccessControl)> OpenAsync(
+    private static async Task<(SiloStore, AccessControl)> OpenAsync(
         SynodSiloOptions options, int siloPort, CancellationToken cancellationToken)
     {
-        var store = await options.OpenAsync(siloPort, cancellationToken);
+        var opened = await options.OpenAsync(siloPort, cancellationToken);
+        var store = opened.Store;
         var keyless = options.Open ? KeylessCallers.Everyone : KeylessCallers.OwnMachine;
         if (store.Keys is not { } keys)
         {
-            return (store, new AccessControl(entropy: null, TimeProvider.System) { Keyless = keyless });
+            return (opened, new AccessControl(entropy: null, TimeProvider.System) { Keyless = keyless });
         }
 
         try
         {
             var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System) { Keyless = keyless };
             await store.RunStartStepAsync(() => access.OpenAsync(keys, cancellationToken), cancellationToken);
-            return (store, access);
+            return (opened, access);
         }
         catch
         {
-            await store.DisposeAsync();
+            await opened.DisposeAsync();
             throw;
         }
     }

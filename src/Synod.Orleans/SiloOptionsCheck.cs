@@ -23,7 +23,7 @@ internal sealed class SiloOptionsCheck : IValidateOptions<SynodSiloOptions>
             yield return $"{Spell(nameof(options.FailoverAfter))} must be {FailoverLimit.Range}.";
         }
 
-        foreach (var fault in options.ToShardOptions().FindFaults())
+        foreach (var fault in options.FindFaults())
         {
             yield return fault.Describe(Spell(fault.Option));
         }

@@ -1,30 +1,35 @@
 using Orleans.Storage;
+using Synod.Grains;
 using Synod.Hosting;
 
 namespace Synod.Orleans;
 
-/// <summary>A store that is plugged into a silo, and whose slots may be grains. It is disposed after its silo has stopped.</summary>
-public abstract class SiloStore : Store
+/// <summary>A store with the grain storage of its slots. It is disposed after its silo has stopped, and disposes of the store.</summary>
+public class SiloStore(Store store) : IAsyncDisposable
 {
+    /// <summary>The votes, index and keys.</summary>
+    public Store Store => store;
+
+    /// <summary>True, the default, if every promise and vote goes through the grain of its slot. Otherwise shards write them.</summary>
+    public bool HasSlotGrains { get; init; } = true;
+
+    /// <summary>Registers a listener for the votes of an acceptor in this process. By default there is no such acceptor.</summary>
+    public Action<VoteListener> ListenToVotes { get; init; } = _ => { };
+
     /// <summary>False for a scratch store, whose silo must not show in the gauges of the process.</summary>
-    protected internal virtual bool HasGauges => true;
+    internal bool HasGauges { get; init; } = true;
 
-    /// <summary>
-    /// Creates a grain storage over the votes of each acceptor, by their numbers: then its slots are grains. A shard writes the votes of an
-    /// acceptor without one itself. By default there are none.
-    /// </summary>
-    /// <param name="services">The silo's services.</param>
-    public virtual IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
-        new Dictionary<int, IGrainStorage>();
-
-    /// <summary>Creates the grain storage of an acceptor that was added after the silo's start; null, the default, for none.</summary>
+    /// <summary>Creates the grain storage of an acceptor's slots. By default it writes to the acceptor's own store of votes.</summary>
     /// <param name="acceptor">The acceptor's number.</param>
     /// <param name="services">The silo's services.</param>
-    public virtual IGrainStorage? CreateLateSlotStorage(int acceptor, IServiceProvider services) => null;
+    public virtual IGrainStorage CreateSlotStorage(int acceptor, IServiceProvider services) =>
+        new VotesAsGrainStorage(store.Acceptors, acceptor);
 
-    /// <summary>Has a listener told of the votes of an acceptor in this process. By default there is no such acceptor.</summary>
-    public virtual void ListenToVotes(VoteListener listener)
+    /// <inheritdoc/>
+    public virtual ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
+        return store.DisposeAsync();
     }
 }
 

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using Orleans.Storage;
 using Synod.Client;
 using Synod.Grains;
 using Synod.Hosting;
@@ -48,7 +47,7 @@ public static partial class SynodSiloBuilderExtensions
         return AddOver(silo, services =>
         {
             var hosted = services.GetRequiredService<HostedStore>();
-            return (hosted.Store, hosted.Access);
+            return (hosted.SiloStore, hosted.Access);
         });
     }
 
@@ -98,24 +97,23 @@ public static partial class SynodSiloBuilderExtensions
             $"A service of the application needs Orleans while the host starts. {build.Refusal}"));
     }
 
-    private static ISiloBuilder AddOver(ISiloBuilder silo, Func<IServiceProvider, (Store Store, AccessControl? Access)> open)
+    private static ISiloBuilder AddOver(ISiloBuilder silo, Func<IServiceProvider, (SiloStore Silo, AccessControl? Access)> open)
     {
         silo.Services.AddSynodSerialization();
-        silo.Services.AddSingleton(services => open(services).Store.StartMonitor(
+        silo.Services.AddSingleton(services => open(services).Silo.Store.StartMonitor(
             OptionsOf(services).WarnAt, services.GetRequiredService<ILoggerFactory>()));
         silo.AddSynodGrains(services =>
         {
             var (store, access) = open(services);
-            var hasGauges = store is not SiloStore { HasGauges: false };
-            if (hasGauges)
+            if (store.HasGauges)
             {
                 // Resolving the monitor starts it, and the container stops it.
                 services.GetRequiredService<StoreMonitor>();
             }
 
-            return PortsOf(store, access, services) with { HasGauges = hasGauges };
+            return PortsOf(store, access, services);
         });
-        return silo.UseShardOptions(services => OptionsOf(services).ToShardOptions());
+        return silo.UseShardOptions(services => new ShardOptions(OptionsOf(services)));
     }
 
     private static SynodSiloOptions OptionsOf(IServiceProvider services) => services.GetRequiredService<IOptions<SynodSiloOptions>>().Value;
@@ -123,26 +121,23 @@ public static partial class SynodSiloBuilderExtensions
     private static void ValidateOptions(ISiloBuilder silo) =>
         silo.Services.AddOptions().TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<SynodSiloOptions>, SiloOptionsCheck>());
 
-    private static ClusterPorts PortsOf(Store store, AccessControl? access, IServiceProvider services) => new(
-        store.Acceptors, store.Index, store.Signer, new CryptographicEntropy(),
-        OptionsOf(services).Clock ?? services.GetService<TimeProvider>() ?? TimeProvider.System, store.Origin)
+    private static ClusterPorts PortsOf(SiloStore silo, AccessControl? access, IServiceProvider services)
     {
-        Store = store.Id,
-        SlotStorages = (store as SiloStore)?.CreateSlotStorages(services) ?? new Dictionary<int, IGrainStorage>(),
-        CreateLateSlotStorage = acceptor => (store as SiloStore)?.CreateLateSlotStorage(acceptor, services),
-        Checkpoints = store.Checkpoints,
-        BackupNote = store.BackupNote,
-        Followers = new HttpFollowerProbe(),
-        Format = store.Format,
-        Mending = store.Mending,
-        ListenToVotes = listener => (store as SiloStore)?.ListenToVotes(listener),
-        Access = access,
-        FailoverAfter = OptionsOf(services).FailoverAfter,
-        Warnings = () => store.AllWarnings,
-        Witnesses = HttpWitnesses.Open(
-            OptionsOf(services).Witnesses,
-            warning => LogWitnessPolicy(services.GetRequiredService<ILogger<HttpWitnesses>>(), warning)),
-    };
+        var options = OptionsOf(services);
+        var time = options.Clock ?? services.GetService<TimeProvider>() ?? TimeProvider.System;
+        var witnesses = HttpWitnesses.Open(
+            options.Witnesses, warning => LogWitnessPolicy(services.GetRequiredService<ILogger<HttpWitnesses>>(), warning));
+        return new ClusterPorts(silo.Store.CreatePorts(time, witnesses))
+        {
+            Store = silo.Store.Id,
+            BackupNote = silo.Store.BackupNote,
+            CreateSlotStorage = silo.HasSlotGrains ? acceptor => silo.CreateSlotStorage(acceptor, services) : null,
+            ListenToVotes = silo.ListenToVotes,
+            HasGauges = silo.HasGauges,
+            Access = access,
+            FailoverAfter = options.FailoverAfter,
+        };
+    }
 
     /// <summary>Your own silo cannot reload the witness policy.</summary>
     /// <seealso href="docs/operate/runbooks.md#the-store-warns"/>

@@ -1,10 +1,9 @@
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 
 /// <summary>The options of the HTTP service, which a server and a silo both have.</summary>
-public abstract record ServiceOptions
+public abstract record ServiceOptions : SynodOptions
 {
     /// <summary>The address at which callers reach the process, such as that of a proxy; null if it is where it listens.</summary>
     public string? PublicUrl { get; init; }
@@ -51,11 +50,6 @@ public abstract record ServiceOptions
     /// <summary>The <see cref="Gateway.GatewayOptions.MaxEventReaders"/>; null for the default.</summary>
     public int? MaxReaders { get; init; }
 
-    /// <summary>
-    /// The file with the policy of witnesses (docs/operate/witnesses.md), which is read again when it changes; null for none.
-    /// </summary>
-    public string? Witnesses { get; init; }
-
     /// <summary>The connection to the blob service that has the index of a store on tables; null for an index on the local disk.</summary>
     public string? IndexBlobs { get; init; }
 
@@ -65,41 +59,9 @@ public abstract record ServiceOptions
     /// <summary>True if a failover of PostgreSQL loses no commit; null to keep what the database has stored.</summary>
     public bool? LosslessFailover { get; init; }
 
-    /// <summary>True to refuse to create a store, so that a lost one does not look new. Set it after the first start.</summary>
-    public bool MustExist { get; init; }
-
-    /// <summary>When to warn about low disk space and an old backup.</summary>
-    public WarningThresholds WarnAt { get; init; } = new();
-
-    /// <summary>How long a deleted ledger stays sealed before it can be purged: 30 days by default.</summary>
-    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
-
-    /// <summary>How long after its last call a ledger falls asleep; null if all ledgers stay awake.</summary>
-    public TimeSpan? SleepAfter { get; init; }
-
-    /// <summary>
-    /// Features that would raise the store's format above this are refused, so that a rollback stays possible.
-    /// It is at least 5, or null for no limit.
-    /// </summary>
-    public int? MaxFormat { get; init; }
-
-    /// <summary>
-    /// The most memory for the accounts, pending transactions and grants of all ledgers, in MiB. Commands that would add more are refused.
-    /// It is null for half of the heap, or 0 for no limit.
-    /// </summary>
-    public int? StateLimitMib { get; init; }
-
     /// <summary>True if the process only follows another service.</summary>
     public virtual bool IsFollower => false;
 
     /// <summary>True to let webhooks send to private addresses, and over http.</summary>
     public bool AllowsPrivateWebhooks { get; init; }
-
-    internal ShardOptions ToShardOptions() => new()
-    {
-        DeletionGrace = DeletionGrace,
-        SleepAfter = SleepAfter,
-        MaxFormat = MaxFormat,
-        StateLimitMib = StateLimitMib,
-    };
 }

@@ -27,21 +27,22 @@ internal sealed class FollowerHost : IAsyncDisposable
 
     private FollowerHost(
         FollowerDirectory directory, ServerOptions options, AccessControl access, IReadOnlyList<VerifierKey> trusted, string? own,
-        ILogger log)
+        ILoggerFactory logs)
     {
         _directory = directory;
         _lock = new InheritedLock(access, directory, options.Follows);
         _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own, _lock))];
         _monitor = new StoreMonitor(
-            () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System, log,
-            () => [.. _sources.Select(source => source.Warning).OfType<string>()]);
+            () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System,
+            logs.CreateLogger<Follower>(), () => [.. _sources.Select(source => source.Warning).OfType<string>()]);
         var ports = directory.PortsFor(_sources, TimeProvider.System) with
         {
             KeepsDeleted = options.KeepsDeleted || directory.KeepsDeleted,
-            PassingWarnings = () => _monitor.Warnings,
+            Mending = Store.Mending(),
+            Warnings = () => [.. Store.Warnings, .. _monitor.Warnings],
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };
-        Follower = new Follower(ports, trusted, options.ToShardOptions(), log, Store.Mending());
+        Follower = new Follower(ports, trusted, new ShardOptions(options), logs);
         _gauges = new CopyGauges(Follower);
     }
 
@@ -54,18 +55,18 @@ internal sealed class FollowerHost : IAsyncDisposable
     /// <summary>Opens or creates the directory, and reads the copy.</summary>
     /// <param name="access">The replica's own API keys, which the caller opens afterwards.</param>
     /// <param name="addresses">Where this process listens.</param>
-    /// <param name="log">The read replica's log.</param>
+    /// <param name="logs">The read replica's logs.</param>
     /// <exception cref="ServerStartException">The file of trusted keys cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="UnavailableException">The copy cannot be read.</exception>
     public static async Task<FollowerHost> OpenAsync(
-        ServerOptions options, AccessControl access, IEnumerable<string> addresses, ILogger log)
+        ServerOptions options, AccessControl access, IEnumerable<string> addresses, ILoggerFactory logs)
     {
         var trusted = ReadTrust(options.Trust!);
         var own = addresses.FirstOrDefault(address => Uri.TryCreate(address, UriKind.Absolute, out var url) && url.Host != "unix");
         var directory = await FollowerDirectory.OpenOrCreateAsync(
             options.Data ?? DirectoryStore.DefaultPath, TimeProvider.System, options.MaxFormat);
-        var host = new FollowerHost(directory, options, access, trusted, own, log);
+        var host = new FollowerHost(directory, options, access, trusted, own, logs);
         try
         {
             await host._lock.OpenAsync();

@@ -69,8 +69,10 @@ public sealed class ServerCommand
     public ServerOptions Read(ParseResult parsed, Func<string, string?>? environment = null)
     {
         environment ??= Environment.GetEnvironmentVariable;
-        var own = new ServerOptions(parsed.GetValue(_data), parsed.GetValue(_urls)!, parsed.GetValue(_acceptors), parsed.GetValue(_origin))
+        var own = new ServerOptions(parsed.GetValue(_data), parsed.GetValue(_urls)!)
         {
+            Acceptors = parsed.GetValue(_acceptors),
+            Origin = parsed.GetValue(_origin),
             Stores = parsed.GetValue(_stores)!,
             Key = parsed.GetValue(_key),
             ServiceId = parsed.GetValue(_serviceId),

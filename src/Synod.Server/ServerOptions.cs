@@ -7,9 +7,7 @@ namespace Synod.Server;
 /// The data directory, <c>./data</c> if it is null; with <see cref="Stores"/> that of the index, a scratch place if it is null.
 /// </param>
 /// <param name="Urls">Where to listen.</param>
-/// <param name="Acceptors">How many acceptors a new store gets; null for one. An existing store keeps its number.</param>
-/// <param name="Origin">The prefix of the checkpoints' origins in a new store; null for a name made of its id.</param>
-public sealed record ServerOptions(string? Data, string Urls, int? Acceptors = null, string? Origin = null) : ServiceOptions
+public sealed record ServerOptions(string? Data, string Urls) : ServiceOptions
 {
     /// <summary>Connections to table services, one for all acceptors or one for each; none to use the data directory.</summary>
     public IReadOnlyList<string> Stores { get; init; } = [];

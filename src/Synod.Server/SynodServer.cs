@@ -243,7 +243,7 @@ public sealed class SynodServer : IAsyncDisposable
     {
         var own = options.PublicUrl is { } url ? [url] : Addresses;
         var isNew = DirectoryStore.CheckIsNew(options.Data, options.MustExist);
-        _follower = await FollowerHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILogger<Follower>>());
+        _follower = await FollowerHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILoggerFactory>());
         if (isNew)
         {
             await _output.WriteLineAsync(Store.CreationNotice);
@@ -286,7 +286,7 @@ public sealed class SynodServer : IAsyncDisposable
 
         _memberships ??= _network is null ? null : new MemberFiles(_store.Place, _network);
         var logs = _app.Services.GetRequiredService<ILoggerFactory>();
-        var open = _store.OpenLedgers(options.ToShardOptions(), options.WarnAt, TimeProvider.System, logs, _memberships, _host.Witnesses);
+        var open = _store.OpenLedgers(new ShardOptions(options), options.WarnAt, TimeProvider.System, logs, _memberships, _host.Witnesses);
         _host.Access.CountIn(open.Ledgers.StateMemory);
         return open;
     }

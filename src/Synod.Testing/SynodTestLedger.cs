@@ -34,7 +34,7 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
     public SynodTestLedger(TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new CryptographicEntropy(),
             TestClock.Of(time), _store.Origin);
         _ledgers = new LocalLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);

@@ -55,7 +55,7 @@ public sealed class EscapeTests
 
         // The shard's only acceptor is lost, so the shard fails and pauses.
         var ledgers = new LocalLedgers(
-            new LocalPorts([null], new MemoryShardIndex(), signer, new SimEntropy(new SimRandom(2)), process.Time, "simulation.example"),
+            new HostPorts([null], new MemoryShardIndex(), signer, new SimEntropy(new SimRandom(2)), process.Time, "simulation.example"),
             new ShardOptions(),
             NullLoggerFactory.Instance);
         var hasEnded = false;

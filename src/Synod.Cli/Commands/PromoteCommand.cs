@@ -185,7 +185,7 @@ internal static class PromoteCommand
 
     private static async Task<T> WithFollowerAsync<T>(FollowerDirectory directory, TimeProvider clock, Func<Follower, Task<T>> use)
     {
-        var follower = new Follower(directory.PortsFor([], clock), [], new ShardOptions(), NullLogger.Instance);
+        var follower = new Follower(directory.PortsFor([], clock), [], new ShardOptions(), NullLoggerFactory.Instance);
         try
         {
             await follower.LoadAsync();

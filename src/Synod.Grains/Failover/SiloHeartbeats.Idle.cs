@@ -22,7 +22,7 @@ internal sealed partial class SiloHeartbeats
             return;
         }
 
-        if (_shards.Health.Failure is not null || Read(rule => !rule.MaySkipTicks || _ports.Clock.NewestBlock != _newestBlock.Time))
+        if (_shards.Health.Failure is not null || Read(rule => !rule.MaySkipTicks || _clock.NewestBlock != _newestBlock.Time))
         {
             ResumeTicks();
         }

@@ -25,6 +25,7 @@ internal sealed partial class SiloHeartbeats
     private readonly SiloShards _shards;
     private readonly SiloReadiness _readiness;
     private readonly ClusterPorts _ports;
+    private readonly ProcessClock _clock;
     private readonly TimeSpan _acceptorTimeout;
     private readonly BackgroundTasks _background;
     private readonly ILogger _log;
@@ -46,9 +47,10 @@ internal sealed partial class SiloHeartbeats
 
     public SiloHeartbeats(
         IGrainFactory grains, LedgerSilos silos, ShardLocations places, SiloShards shards, SiloReadiness readiness, ClusterPorts ports,
-        ShardOptions options, BackgroundTasks background, ILogger<SiloHeartbeats> log)
+        ProcessClock clock, ShardOptions options, BackgroundTasks background, ILogger<SiloHeartbeats> log)
     {
         _grains = grains;
+        _clock = clock;
         _silos = silos;
         _places = places;
         _shards = shards;
@@ -100,7 +102,7 @@ internal sealed partial class SiloHeartbeats
     /// <summary>Processes another silo's heartbeat, and returns this silo's heartbeat as the response.</summary>
     public Heartbeat Answer(Heartbeat beat)
     {
-        _ports.Clock.Note(beat.NewestBlock);
+        _clock.Note(beat.NewestBlock);
         _reports.Note(beat.Memory);
         _shards.NoteHeartbeat();
         Change(rule => rule.Adopt(beat));
@@ -146,7 +148,7 @@ internal sealed partial class SiloHeartbeats
 
     private Heartbeat BeatOf(FailoverRule rule) => rule.Beat(Time.GetUtcNow()) with
     {
-        NewestBlock = _ports.Clock.NewestBlock,
+        NewestBlock = _clock.NewestBlock,
         Memory = _shards.Memory.ReportAs(_address, _isShortOfMemory),
     };
 
@@ -164,7 +166,7 @@ internal sealed partial class SiloHeartbeats
 
             _isShortOfMemory = health.IsShortOfMemory;
             _resumeSignal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            var newest = _ports.Clock.NewestBlock;
+            var newest = _clock.NewestBlock;
             _newestBlock = (newest, newest == _newestBlock.Time ? _newestBlock.Ticks + 1 : 0);
             var isIdle = !_places.ForgetCalls() && _newestBlock.Ticks >= TicksUntilIdle;
 
@@ -179,9 +181,8 @@ internal sealed partial class SiloHeartbeats
 
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
 
-            // If there are slot storages, the votes are in tables that all silos share. A wait for those tables is then no reason to demote
-            // this silo.
-            _rule.Tick(_view.Others, _ports.SlotStorages.Count > 0 ? health.Excuse(_acceptorTimeout) : health, sinceLast);
+            // With slot grains, the votes are in a store that all silos share. A wait for it is then no reason to demote this silo.
+            _rule.Tick(_view.Others, _ports.HasSlotGrains ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
             _quorum?.Ask();
@@ -245,7 +246,7 @@ internal sealed partial class SiloHeartbeats
         if (call.IsCompletedSuccessfully)
         {
             var answer = await call;
-            _ports.Clock.Note(answer.NewestBlock);
+            _clock.Note(answer.NewestBlock);
             _reports.Note(answer.Memory);
             Change(rule => rule.Answered(silo, answer, Time.GetElapsedTime(start), Time.GetUtcNow()));
         }

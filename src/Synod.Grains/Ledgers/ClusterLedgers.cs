@@ -7,15 +7,15 @@ namespace Synod.Grains;
 /// The <see cref="LedgerService"/> of a silo. It reaches each shard through the shard's grain, on whichever silo leads it.
 /// </summary>
 internal sealed class ClusterLedgers(
-    IGrainFactory grains, ShardOptions options, ClusterPorts ports, ShardLocations places, SiloReadiness readiness, SiloShards shards,
-    SiloReport report, ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, FormatGate format,
-    ClusterHeads heads, ClusterPoller poller, ILogger<GrainShard> log, ILogger<LedgerDeletions> deletionLog, LocalShards? local = null)
+    IGrainFactory grains, HostParts parts, ShardLocations places, SiloReadiness readiness, SiloShards shards, SiloReport report,
+    ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, ClusterHeads heads, ClusterPoller poller,
+    ILogger<GrainShard> log, LocalShards? local = null)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
-    private readonly SiloAliases _aliases = new(ports.Signer);
+    private readonly SiloAliases _aliases = new(parts.Ports.Signer);
     private readonly SiloTimes _times = new(places);
-    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, options, log);
+    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, parts.Options, log);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -34,7 +34,7 @@ internal sealed class ClusterLedgers(
     public override string? FindLeaderAlias(LedgerName ledger) =>
         _open.ContainsKey(ledger) && places.LeaderOf(new ShardKey(ledger, 0).ToString()) is { } leader ? _aliases.Of(leader) : null;
 
-    public override Proofs.Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(ports.OriginPrefix);
+    public override Proofs.Timeline TimelineOf(LedgerName ledger) => ShardOrigin.TimelineOf(parts.Ports.OriginPrefix);
 
     public override async ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
         await report.CheckAsync(cancellationToken) ?? await writes.CheckAsync(cancellationToken);
@@ -46,30 +46,29 @@ internal sealed class ClusterLedgers(
     public override async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
         await base.CheckVotingAsync(cancellationToken) ?? fencing.Fencing?.Blocked ?? await lag.FindAtStartupAsync(cancellationToken);
 
-    public override UnavailableException? WhyNotVoting => ports.Mending?.WhyNotVoting;
+    public override UnavailableException? WhyNotVoting => parts.Ports.Mending?.WhyNotVoting;
 
     public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
-        AddSleep(await cluster.ReadAsync(cancellationToken)) with { Format = await format.TryReadAsync() };
+        AddSleep(await cluster.ReadAsync(cancellationToken)) with { Format = await parts.Format.TryReadAsync() };
 
-    protected override FormatGate Format => format;
+    protected override FormatGate Format => parts.Format;
 
-    protected override ICheckpointSigner Signer => ports.Signer;
+    protected override ICheckpointSigner Signer => parts.Ports.Signer;
 
     protected override IShard Directory => _directory;
 
     protected override IEnumerable<Shard> LedHere => shards.LedHere;
 
-    protected override AlarmWatch? Alarms => shards.Alarms;
+    protected override AlarmWatch? Alarms => parts.Alarms;
 
     protected override ISleepPeers SleepPeers => poller;
 
     protected override LedgerCensus? Census => shards.Census;
 
     protected override LedgerShards DirectoryShards =>
-        new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], options, ports.Time);
+        new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], parts.Options, parts.Ports.Time);
 
-    protected override DeletionPorts DeletionPorts =>
-        new(ports.Acceptors, ports.Index, options, ClusterPorts.SiloTime, deletionLog) { Checkpoints = ports.Checkpoints };
+    protected override DeletionPorts DeletionPorts => parts.DeletionPorts;
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
@@ -81,7 +80,7 @@ internal sealed class ClusterLedgers(
         var open = _open.GetOrAdd(info.Name, _ =>
         {
             var all = Enumerable.Range(0, info.Shards).Select(NewShard(info)).ToArray();
-            return new OpenLedger(new LedgerShards(info, all, options, ports.Time, register: all[0]));
+            return new OpenLedger(new LedgerShards(info, all, parts.Options, parts.Ports.Time, register: all[0]));
         });
         return Task.FromResult(open.Use());
     }
@@ -118,7 +117,7 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, places, new ShardKey(info.Name, number), options, log) { Times = _times, Local = local };
+        number => new GrainShard(grains, places, new ShardKey(info.Name, number), parts.Options, log) { Times = _times, Local = local };
 
     private sealed class OpenLedger(LedgerShards router)
     {

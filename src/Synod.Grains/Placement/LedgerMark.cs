@@ -21,7 +21,7 @@ internal sealed record LedgerMark(SiloVersion Version, string Store, int Format)
 
     private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
 
-    /// <inheritdoc cref="ShardOptions.MaxFormat"/>
+    /// <inheritdoc cref="EngineOptions.MaxFormat"/>
     public int? MaxFormat { get; init; }
 
     /// <summary>Reads the advertised values from a silo's manifest; null for a silo that does not host Synod.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using Orleans.GrainDirectory;
@@ -32,8 +31,8 @@ namespace Synod.Grains;
 [KeepAlive]
 [Reentrant]
 internal sealed partial class ShardGrain(
-    ClusterPorts ports, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options, BackgroundTasks background,
-    IGrainFactory grains, ILoggerFactory logs, LocalShards? local = null)
+    ClusterPorts ports, HostParts parts, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options,
+    BackgroundTasks background, IGrainFactory grains, ILoggerFactory logs, LocalShards? local = null)
     : Grain, IShardGrain, IShardActivation, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -69,12 +68,7 @@ internal sealed partial class ShardGrain(
         var (shards, together) = info.Layout;
         _taken = key;
         var standby = await silo.TakeAsync(key, this);
-        var identity = new ShardIdentity(shards, new ShardOrigin(ports.OriginPrefix, key).ToString())
-        {
-            Together = together,
-            TimeZone = info.TimeZone,
-        };
-        _shard = new Shard(key, identity, PortsOf(key, info), options, logs.CreateLogger<Shard>(), standby);
+        _shard = parts.CreateLeader(info, key.Number, Acceptors(key), standby);
         _loop = _shard.RunAsync(_end.Token);
         if (shards > 1)
         {
@@ -168,19 +162,6 @@ internal sealed partial class ShardGrain(
         return UnavailableException.Deleted(ParseKey(this.GetPrimaryKeyString()).Ledger);
     }
 
-    private ShardPorts PortsOf(ShardKey key, LedgerInfo info) => new(Acceptors(key), ports.Index, ports.Signer, ports.Entropy, ports.Time)
-    {
-        Cache = ports.Cache,
-        Checkpoints = ports.Checkpoints,
-        Clock = ports.Clock,
-        Memory = silo.Memory,
-        RiderTime = ClusterPorts.SiloTime,
-        Format = ServiceProvider.GetRequiredService<FormatGate>(),
-        FirstSet = info.FirstSet,
-        Deletion = info.Deletion,
-        Witnesses = ports.Witnesses,
-    };
-
     private AcceptorView Acceptors(ShardKey key)
     {
         var feed = new StandbyFeed(grains, places, key);
@@ -190,14 +171,12 @@ internal sealed partial class ShardGrain(
         // Grain.GrainFactory throws outside an activation.
         IAcceptor? Open(int number)
         {
-            if (ports.Acceptors.VotesOf(number) is not { } votes)
+            if (ports.Votes.VotesOf(number) is not { } votes)
             {
                 return null;
             }
 
-            return ports.SlotStorageOf(number) is not null
-                ? new GrainAcceptor(grains, key, number, votes)
-                : new StoredAcceptor(key, votes) { Queue = ports.Acceptors.QueuedVotes };
+            return ports.HasSlotGrains ? new GrainAcceptor(grains, key, number, votes) : ports.Votes.Open(number, key);
         }
     }
 

@@ -54,11 +54,7 @@ internal sealed class ShardStages(SiloShards shards, ISiloCluster cluster, Clust
         observer.Subscribe(nameof(SiloShards), ServiceLifecycleStage.Active, WatchAsync, shards.DrainAsync);
     }
 
-    private Task ReadAsync(CancellationToken cancellationToken)
-    {
-        shards.Memory.NoteStore(ports.Format);
-        return shards.ReadAsync(cluster.Holds, cancellationToken);
-    }
+    private Task ReadAsync(CancellationToken cancellationToken) => shards.ReadAsync(cluster.Holds, cancellationToken);
 
     private Task WatchAsync(CancellationToken cancellationToken)
     {

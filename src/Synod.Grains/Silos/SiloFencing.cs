@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Synod.Grains;
@@ -21,20 +20,13 @@ internal sealed class SiloFencing
     private LedgerService? _ledgers;
 
     public SiloFencing(
-        ClusterPorts ports, SiloShards shards, SiloReadiness readiness, IHostApplicationLifetime host, ShardOptions options,
-        IOptions<DedicatedSiloOptions> silo, ILogger<Fencing> log)
+        HostParts parts, SiloShards shards, SiloReadiness readiness, IHostApplicationLifetime host, IOptions<DedicatedSiloOptions> silo)
     {
         _readiness = readiness;
         _host = host;
-        _options = options;
+        _options = parts.Options;
         _isDedicated = silo.Value.IsDedicated;
-        Fencing = ports.Followers is { } probe
-            ? new Fencing(ports.OriginPrefix, probe, () => shards.LedHere, () => shards.StandbysHere, ReachAsync, log)
-            {
-                LedgersMaySleep = options.SleepAfter is not null,
-                Notes = ports.Acceptors.KeepsAlarms ? new(ports.Acceptors, options.AcceptorTimeout, ClusterPorts.SiloTime) : null,
-            }
-            : null;
+        Fencing = parts.CreateFencing(() => shards.LedHere, () => shards.StandbysHere, ReachAsync);
     }
 
     /// <summary>

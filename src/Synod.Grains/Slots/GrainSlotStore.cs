@@ -20,7 +20,7 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
         {
             await storage.ReadStateAsync(SlotStorage.StateName, _row, state);
         }
-        catch (Exception e)
+        catch (Exception e) when (e is not CorruptRecordException)
         {
             throw new StoreException($"The votes of {key} cannot be read: {e.Message}", e);
         }
@@ -62,7 +62,7 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
             _hasSeenConflict = true;
             return SlotWrite.Conflict;
         }
-        catch (Exception e)
+        catch (Exception e) when (e is not CorruptRecordException)
         {
             throw new StoreException($"The votes of {key} cannot be written: {e.Message}", e);
         }

@@ -140,6 +140,11 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
         _votes.ReadAsync(first, limit, cancellationToken);
 
+    public ValueTask<IReadOnlyList<byte[]>> ReadPartsAsync(IReadOnlyList<ValueParts> parts, CancellationToken cancellationToken) =>
+        votes.ReadPartsAsync(shard, parts, cancellationToken);
+
+    public ValueTask DestroyReplacedAsync(CancellationToken cancellationToken) => votes.DestroyReplacedAsync(cancellationToken);
+
     // Reuses the grain type of the first reference, because the generic GetGrain reads the interface's attributes at each call, which is
     // slow.
     private ISlotGrain GrainOf(string key)

@@ -21,7 +21,8 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 
     public void Participate(ISiloLifecycle observer)
     {
-        foreach (var storage in ports.SlotStorages.Values.OfType<ILifecycleParticipant<ISiloLifecycle>>())
+        var usable = ports.Acceptors.Plan.All.Select(place => place.Number).Where(number => ports.Votes.VotesOf(number) is not null);
+        foreach (var storage in usable.Select(ports.SlotStorageOf).OfType<ILifecycleParticipant<ISiloLifecycle>>())
         {
             storage.Participate(observer);
         }

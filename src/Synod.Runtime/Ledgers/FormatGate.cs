@@ -12,6 +12,9 @@ namespace Synod.Runtime;
 /// <param name="time">The clock for timeouts.</param>
 public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) : IFormatGate
 {
+    /// <summary>The default <see cref="ProcessName"/>.</summary>
+    internal const string OwnProcess = "this process";
+
     // The timeout for reading the format for the status, which must respond even while the store does not.
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(1);
 
@@ -24,11 +27,11 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     // True from just before the format is raised until a second check, made after the raise, has found no process that is too old.
     private volatile bool _isInDoubt;
 
-    /// <inheritdoc cref="ShardOptions.MaxFormat"/>
+    /// <inheritdoc cref="EngineOptions.MaxFormat"/>
     public int? MaxFormat { get; init; }
 
     /// <summary>This process's name in the error message, if its own <see cref="MaxFormat"/> prevents a raise.</summary>
-    public string ProcessName { get; init; } = "this process";
+    public string ProcessName { get; init; } = OwnProcess;
 
     /// <summary>Receives a warning each time that the store format is raised.</summary>
     public ILogger Log { get; init; } = NullLogger.Instance;
@@ -255,5 +258,5 @@ public interface IFormatPeers
 /// <summary>Another process that uses the same store, and the store formats that it supports.</summary>
 /// <param name="Name">The process's name, as messages to an operator show it.</param>
 /// <param name="NewestFormat">The newest format that it reads; null if that is unknown.</param>
-/// <param name="MaxFormat">Its <see cref="ShardOptions.MaxFormat"/>.</param>
+/// <param name="MaxFormat">Its <see cref="EngineOptions.MaxFormat"/>.</param>
 public sealed record FormatPeer(string Name, int? NewestFormat, int? MaxFormat);

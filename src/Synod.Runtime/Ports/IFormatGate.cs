@@ -21,7 +21,7 @@ public interface IFormatGate
     ValueTask CheckAsync(int format, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Throws if this process's limit (<see cref="ShardOptions.MaxFormat"/>) forbids raising the store to the given format. It does not
+    /// Throws if this process's limit (<see cref="EngineOptions.MaxFormat"/>) forbids raising the store to the given format. It does not
     /// throw if the process has seen that the store already has that format. It sends no request.
     /// </summary>
     /// <exception cref="UpgradeIncompleteException">The limit forbids it.</exception>

@@ -1,8 +1,19 @@
 namespace Synod.Runtime;
 
 /// <summary>How a shard behaves. The defaults suit one machine with local disks.</summary>
-public sealed record ShardOptions
+public sealed record ShardOptions : EngineOptions
 {
+    /// <summary>Creates the default options.</summary>
+    public ShardOptions()
+    {
+    }
+
+    /// <summary>Copies the options that a user has set. All others have their defaults.</summary>
+    public ShardOptions(EngineOptions chosen)
+        : base(chosen)
+    {
+    }
+
     /// <summary>How long one acceptor may take for one request.</summary>
     public TimeSpan AcceptorTimeout { get; init; } = Timeouts.Acceptor;
 
@@ -96,26 +107,6 @@ public sealed record ShardOptions
     /// </summary>
     internal int MaxLonePayments { get; init; } = 8;
 
-    /// <summary>
-    /// The minimum time between the two steps of deleting a ledger: the seal, which stops its writes, and the purge, which destroys its
-    /// blocks.
-    /// </summary>
-    public TimeSpan DeletionGrace { get; init; } = GracePeriod.Default;
-
-    /// <summary>
-    /// How long after its last call an idle ledger is closed, or falls asleep (docs/internals/sleeping.md); null if all ledgers stay open.
-    /// </summary>
-    public TimeSpan? SleepAfter { get; init; }
-
-    /// <summary>
-    /// The highest store format to which this process may raise the store; null for no limit. It must be at least
-    /// <see cref="StoreFormats.OldestWritten"/>.
-    /// </summary>
-    public int? MaxFormat { get; init; }
-
-    /// <summary>The most memory for the state of all ledgers of a process, in MiB; null for half of the heap, and 0 for no limit.</summary>
-    public int? StateLimitMib { get; init; }
-
     /// <summary>The maximum size of the process's heap, in bytes.</summary>
     internal long Heap { get; init; } = HeapPlan.OfProcess.Heap;
 
@@ -130,31 +121,6 @@ public sealed record ShardOptions
 
     /// <summary>The reaction of a shard's leader when another proposer has taken over the shard.</summary>
     public WhenDeposed WhenDeposed { get; init; } = WhenDeposed.Retire;
-
-    /// <summary>Checks the options that every host lets its user set.</summary>
-    /// <returns>One fault for each option that is out of range.</returns>
-    public IEnumerable<OptionFault> FindFaults()
-    {
-        if (!GracePeriod.IsValid(DeletionGrace))
-        {
-            yield return new OptionFault(nameof(DeletionGrace), DeletionGrace, GracePeriod.Range, $"{GracePeriod.Default.Days} days");
-        }
-
-        if (SleepAfter is { } sleepAfter && sleepAfter <= TimeSpan.Zero)
-        {
-            yield return new OptionFault(nameof(SleepAfter), sleepAfter, "above 0", "ledgers that never sleep");
-        }
-
-        if (MaxFormat is { } maxFormat && maxFormat < StoreFormats.OldestWritten)
-        {
-            yield return new OptionFault(nameof(MaxFormat), maxFormat, $"at least {StoreFormats.OldestWritten}", "no limit");
-        }
-
-        if (StateLimitMib is { } stateLimit && stateLimit < 0)
-        {
-            yield return new OptionFault(nameof(StateLimitMib), stateLimit, "at least 0", "half of the heap");
-        }
-    }
 }
 
 /// <summary>A leader's reaction when an acceptor shows it a higher ballot of another proposer.</summary>

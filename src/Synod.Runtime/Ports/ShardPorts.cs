@@ -45,7 +45,7 @@ public sealed record ShardPorts(
     public IStoreAcceptors Store
     {
         get => field ?? new FixedAcceptors(Acceptors.Count, (number, _) => Acceptors[number - 1]);
-        private init;
+        internal init;
     }
 
     /// <summary>The set of acceptors that decides the shard's first slots: see <see cref="LedgerInfo.FirstSet"/>.</summary>

@@ -11,18 +11,18 @@ public sealed partial class Follower
     {
         using var untilClosing = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await Task.WhenAll(
-            _check is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _check.RunAsync, stop),
+            _check is null ? Task.CompletedTask : _parts.Background.RunAsync(BackgroundWork.Mending, _check.RunAsync, stop),
             RunFollowingAsync(_directory.RunAsync, stop),
             RunFollowingAsync(token => FollowListedAsync(untilClosing, token), stop),
             RunFollowingAsync(_firstCatchUp.RunAsync, stop),
-            _background.RunAsync(BackgroundWork.Deletion, EndDeletedAsync, stop));
+            _parts.Background.RunAsync(BackgroundWork.Deletion, EndDeletedAsync, stop));
     }
 
     private static int CountShards(ShardState directory) =>
         1 + directory.LedgersByAge.Count + directory.SpreadLedgers.Sum(ledger => ledger.Shards - 1);
 
     private Task RunFollowingAsync(Func<CancellationToken, Task> loop, CancellationToken stop) =>
-        _background.RunAsync(BackgroundWork.Following, loop, stop);
+        _parts.Background.RunAsync(BackgroundWork.Following, loop, stop);
 
     /// <summary>Starts a replication loop for each ledger in the directory, and for each ledger that is added later.</summary>
     /// <param name="untilClosing">

@@ -16,14 +16,13 @@ public sealed partial class Follower : LedgerService, ILedgerService
     // not let them sleep.
     private const int MaxLoadedAtStart = 5_000;
 
+    private readonly HostParts _parts;
     private readonly FollowerPorts _ports;
     private readonly FollowerSources _sources;
     private readonly Func<LedgerInfo, ReplicaLedger> _make;
     private readonly ReplicaLedger _directory;
     private readonly VoteRepair? _check;
-    private readonly FormatGate _format;
     private readonly ILogger _log;
-    private readonly BackgroundTasks _background;
     private readonly CopyRows _rows;
     private readonly OpenCopies _open;
     private readonly SleepingCopies _sleeping;
@@ -38,44 +37,36 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// </summary>
     /// <param name="trusted">The verifier keys whose checkpoints the replica accepts.</param>
     /// <param name="options">The timeouts.</param>
-    /// <param name="log">The log for failures of sources, and for evidence against them.</param>
-    /// <param name="check">The dependencies of the weekly check of the stored blocks for damage; null for no check.</param>
-    public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILogger log, MendingPorts? check = null)
+    /// <param name="logs">The logs, also of failures of sources and of evidence against them.</param>
+    public Follower(FollowerPorts ports, IReadOnlyList<VerifierKey> trusted, ShardOptions options, ILoggerFactory logs)
     {
-        _background = new BackgroundTasks(log);
-        _deletionFailures = new RoundFailures(log);
-        StateMemory = new StateMemory(options, log) { TakesCommands = false };
-        ports = ports with { Memory = StateMemory };
-        var sources = new FollowerSources(ports, _background, log);
+        var log = logs.CreateLogger<Follower>();
+        var parts = new HostParts(ports with { Mending = ReadThroughBuffer(ports) }, options, logs, new HostRole { TakesCommands = false });
+        var sources = new FollowerSources(ports, parts.Background, log);
         var trust = new FollowerTrust(trusted, () => List);
+        _parts = parts;
         _ports = ports;
         _sources = sources;
         _log = log;
-        _format = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
-        _format.LogWarnings();
+        _deletionFailures = new RoundFailures(log);
 
         // Setting SleepAfter lets a small ledger be closed without saving a snapshot.
         var closing = options with { SleepAfter = OpenCopies.IdleTime };
-        _make = info => new ReplicaLedger(info, ports, sources, trust, _closesCopies ? closing : options, log);
+        _make = info => new ReplicaLedger(info, ports, parts, sources, trust, _closesCopies ? closing : options, log);
         _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
         _rows = new CopyRows(ports);
         _open = new OpenCopies(info => List.Read(state => state.DeletionOf(info.Name).IsDeleted) ? null : _make(info), _rows, ports);
         var host = new ChangesHost(List, _open, _rows, ports);
         _sleeping = new SleepingCopies(host, sources, log);
         _firstCatchUp = new FirstCatchUp(_directory, host, sources, log);
-
-        // The weekly check for damaged blocks must read through the write buffer. Otherwise it would report blocks that are still buffered
-        // as lost.
-        _check = check is null ? null : new VoteRepair(
-            check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] },
-            () => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)), log);
+        _check = parts.CreateRepair(() => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)));
         Witness = ports.Witness is var (name, notes)
             ? new FollowerWitness(this, new Cosigner(name, ports.Signer.SecretFor("witness " + name)), notes, ports.Time, log)
             : null;
     }
 
     /// <summary>Tracks how much memory the state of the open ledgers uses.</summary>
-    internal StateMemory StateMemory { get; }
+    internal StateMemory StateMemory => _parts.Memory;
 
     /// <summary>Cosigns checkpoints; null without a <see cref="FollowerPorts.Witness"/>.</summary>
     public FollowerWitness? Witness { get; }
@@ -86,7 +77,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
     [
-        .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings(),
+        .. Troubles.Select(trouble => trouble.Text), .. _ports.Warnings(), .. _parts.Format.Warnings,
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()), .. StateMemory.Warnings,
         .. Chains.Select(chain => chain.Progress).OfType<string>().Take(MaxProblems),
     ];
@@ -98,7 +89,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
         .. Trouble.Of(BackgroundWork.Following, Problems),
         .. Trouble.Of(BackgroundWork.Witnesses, Witness?.Forks ?? []),
         .. ProcessTroubles.Of(null, _check, Ledgers.SelectMany(ledger => ledger.Troubles).Concat(_deletionFailures.Troubles)),
-        .. _background.Troubles,
+        .. _parts.Background.Troubles,
     ];
 
     /// <summary>For each open shard, its newest block and the history of its signing keys. The directory's shard comes first.</summary>
@@ -190,7 +181,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
             Led = [.. Shards.Select(shard => shard.Status)],
         }])
     {
-        Format = await _format.TryReadAsync(),
+        Format = await _parts.Format.TryReadAsync(),
     };
 
     /// <inheritdoc/>
@@ -198,7 +189,8 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// The base class does not implement this member, and so gets the interface's default. This class lists <see cref="ILedgerService"/>
     /// again in its declaration, so that calls through the interface reach this method.
     /// </remarks>
-    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => _format.RequireAsync(FormatGate.OnRequest, cancellationToken);
+    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) =>
+        _parts.Format.RequireAsync(FormatGate.OnRequest, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
@@ -206,7 +198,7 @@ public sealed partial class Follower : LedgerService, ILedgerService
     /// <inheritdoc/>
     /// <remarks>A replica stores API keys of its own.</remarks>
     public override ValueTask UseFeatureAsync(StoreFeature feature, CancellationToken cancellationToken) =>
-        _format.RequireOnceAsync(feature, cancellationToken);
+        _parts.Format.RequireOnceAsync(feature, cancellationToken);
 
     /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
@@ -371,6 +363,12 @@ public sealed partial class Follower : LedgerService, ILedgerService
 
     private protected override Task<SleepingHead[]?> ReadChangedAsync(
         Timestamp since, TimeSpan overlap, CancellationToken cancellationToken) => _rows.ReadChangedAsync(since, cancellationToken);
+
+    // The weekly check for damaged blocks must read through the write buffer. Otherwise it would report blocks that are still buffered as
+    // lost.
+    private static MendingPorts? ReadThroughBuffer(FollowerPorts ports) => ports.Mending is { } check
+        ? check with { Acceptors = () => [.. check.Acceptors().Select(one => one with { Votes = ports.Votes })] }
+        : null;
 
     private static LedgerInfo[] ListIn(ShardState state, IEnumerable<LedgerCreated> entries) =>
         [.. entries.Select(entry => LedgerInfo.Of(entry, state))];

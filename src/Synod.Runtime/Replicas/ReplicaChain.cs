@@ -40,21 +40,21 @@ internal sealed partial class ReplicaChain
     private bool _isLoaded;
     private int _format = StoreFormats.OldestWritten;
 
-    public ReplicaChain(LedgerInfo ledger, int number, FollowerPorts ports, FollowerTrust trust, ShardOptions options, ILogger log)
+    public ReplicaChain(
+        LedgerInfo ledger, int number, FollowerPorts ports, HostParts parts, FollowerTrust trust, ShardOptions options, ILogger log)
     {
         _ledger = ledger;
         _ports = ports;
         _trust = trust;
         _log = log;
         _answeredAt = ports.Time.GetTimestamp();
-        _gate = new FormatGate(ports.Format, ports.Time) { MaxFormat = options.MaxFormat, Log = log };
+        _gate = parts.Format;
         var key = new ShardKey(ledger.Name, number);
+        var acceptor = new StoredAcceptor(key, ports.Votes);
         Shard = new Shard(
             key, new ShardIdentity(ledger.Shards, Origin: "") { Together = ledger.Together, TimeZone = ledger.TimeZone },
-            new ShardPorts([new StoredAcceptor(key, ports.Votes)], ports.Index, ports.Signer, ports.Entropy, ports.Time)
+            parts.PortsOfReader(new FixedAcceptors(1, (_, _) => acceptor)) with
             {
-                Cache = ports.Cache,
-                Memory = ports.Memory,
                 CopiedSignature = height => _signed.GetValueOrDefault(height)?.Signatures[0].Signature.ToArray(),
             },
             options, log);

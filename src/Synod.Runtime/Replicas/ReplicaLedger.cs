@@ -40,12 +40,14 @@ internal sealed partial class ReplicaLedger
     private long _refusedAt = NoRefusal;
 
     public ReplicaLedger(
-        LedgerInfo info, FollowerPorts ports, FollowerSources sources, FollowerTrust trust, ShardOptions options, ILogger log)
+        LedgerInfo info, FollowerPorts ports, HostParts parts, FollowerSources sources, FollowerTrust trust, ShardOptions options,
+        ILogger log)
     {
         _ports = ports;
         _sources = sources;
         _log = log;
-        _chains = [.. Enumerable.Range(0, info.Shards).Select(number => new ReplicaChain(info, number, ports, trust, options, log))];
+        var numbers = Enumerable.Range(0, info.Shards);
+        _chains = [.. numbers.Select(number => new ReplicaChain(info, number, ports, parts, trust, options, log))];
         Shards = [.. _chains.Select(chain => chain.Shard)];
         Router = new LedgerShards(info, Shards, options, ports.Time);
     }

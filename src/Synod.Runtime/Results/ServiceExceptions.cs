@@ -90,7 +90,7 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     /// <summary>The names of the processes that prevent the feature's use.</summary>
     public IReadOnlyList<string> Processes { get; } = processes;
 
-    /// <summary>The lowest <see cref="ShardOptions.MaxFormat"/> of the processes; null if their versions are the cause.</summary>
+    /// <summary>The lowest <see cref="EngineOptions.MaxFormat"/> of the processes; null if their versions are the cause.</summary>
     public int? MaxFormat { get; } = maxFormat;
 
     /// <inheritdoc/>

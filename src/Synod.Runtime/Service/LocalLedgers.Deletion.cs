@@ -1,5 +1,3 @@
-using Microsoft.Extensions.Logging;
-
 namespace Synod.Runtime;
 
 /// <content>The deletion of ledgers.</content>
@@ -8,8 +6,7 @@ public sealed partial class LocalLedgers
     private int _isDeletionLoopStarted;
 
     /// <inheritdoc/>
-    protected override DeletionPorts DeletionPorts =>
-        new(_ports.Store, _ports.Index, _options, _ports.Time, _logs.CreateLogger<LedgerDeletions>()) { Checkpoints = _ports.Checkpoints };
+    protected override DeletionPorts DeletionPorts => _parts.DeletionPorts;
 
     // Starts the deletion loop on first use. Only this process writes the ledger directory, so the loop has no work before the first
     // deletion.

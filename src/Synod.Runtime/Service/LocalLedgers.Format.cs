@@ -4,7 +4,7 @@ namespace Synod.Runtime;
 public sealed partial class LocalLedgers
 {
     /// <inheritdoc/>
-    protected override FormatGate Format => _format;
+    protected override FormatGate Format => _parts.Format;
 
     // Lists the other live servers of this store. Servers do not exchange their versions, so each is reported without one, and counts as
     // possibly too old for a new store format.

@@ -28,7 +28,7 @@ public sealed partial class LocalLedgers
 
             if (StoreFeature.OfList(list) is { } feature)
             {
-                await _format.RequireOnceAsync(feature, cancellationToken);
+                await Format.RequireOnceAsync(feature, cancellationToken);
             }
 
             await _joining.WaitAsync(CancellationToken.None);

@@ -7,15 +7,13 @@ public sealed partial class LocalLedgers
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
-    private readonly AlarmWatch? _alarms;
-
     /// <summary>
     /// True if idle ledgers may sleep. A starting process then opens only the list of ledgers and the ledgers that were awake.
     /// </summary>
-    public bool LetsLedgersSleep => _alarms is not null;
+    public bool LetsLedgersSleep => Alarms is not null;
 
     /// <inheritdoc/>
-    protected override AlarmWatch? Alarms => _alarms;
+    protected override AlarmWatch? Alarms => _parts.Alarms;
 
     /// <inheritdoc/>
     protected override LedgerCensus Census => _directory.Census;
@@ -31,24 +29,24 @@ public sealed partial class LocalLedgers
     /// <returns>The keeper, which does not run yet; null if this process was started without the option for sleep.</returns>
     private async Task<SleepKeeper?> PrepareSleepAsync(CancellationToken cancellationToken)
     {
-        var log = _logs.CreateLogger<Shard>();
+        var log = _parts.Logs.CreateLogger<Shard>();
         if (CreateSleepKeeper(ulong.MaxValue, log) is not { } keeper)
         {
             return null;
         }
 
-        _alarms!.IsStoreNew = Census.Count == 0;
+        Alarms!.IsStoreNew = Census.Count == 0;
         while (true)
         {
             try
             {
-                await _alarms.PollAsync(cancellationToken);
-                if (_alarms.IsStoreNew)
+                await Alarms.PollAsync(cancellationToken);
+                if (Alarms.IsStoreNew)
                 {
                     await keeper.KeepChangesAsync(cancellationToken);
                 }
 
-                _alarms.PollWithin(TimeSpan.Zero);
+                Alarms.PollWithin(TimeSpan.Zero);
                 return keeper;
             }
             catch (Exception e) when (e is NoQuorumException or StoreException)
@@ -85,7 +83,7 @@ public sealed partial class LocalLedgers
         if (shard.IsDeposed)
         {
             shard.Sleep!.Close();
-            _alarms!.PollWithin(RetryPause);
+            Alarms!.PollWithin(RetryPause);
         }
 
         Forget(shard);

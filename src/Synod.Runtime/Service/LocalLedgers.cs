@@ -16,12 +16,9 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     // How long a start waits for the other acceptors to repair the ledger that lists the read replicas.
     private static readonly TimeSpan RepairWait = TimeSpan.FromSeconds(30);
 
-    private readonly LocalPorts _ports;
-    private readonly BlockCache _cache = new();
-    private readonly ProcessClock _clock;
+    private readonly HostParts _parts;
+    private readonly HostPorts _ports;
     private readonly ShardOptions _options;
-    private readonly ILoggerFactory _logs;
-    private readonly BackgroundTasks _background;
     private readonly CancellationTokenSource _crash = new();
     private readonly CancellationTokenSource _drained = new();
     private readonly CancellationTokenSource _draining = new();
@@ -34,7 +31,6 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
-    private readonly FormatGate _format;
     private readonly VoteRepair? _repair;
     private readonly Fencing? _fencing;
     private readonly CachedCall<UnavailableException?> _leadership;
@@ -43,36 +39,18 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private Task _repairLoop = Task.CompletedTask;
 
     /// <summary>Creates the service. It serves requests only after <see cref="StartAsync"/>.</summary>
-    public LocalLedgers(LocalPorts ports, ShardOptions options, ILoggerFactory logs)
+    public LocalLedgers(HostPorts ports, ShardOptions options, ILoggerFactory logs)
     {
+        _parts = new HostParts(ports, options, logs, new HostRole { Peers = new OtherServers(this) });
         _ports = ports;
-        _clock = new ProcessClock(ports.Time);
         _options = options;
-        _logs = logs;
-        _background = new BackgroundTasks(logs.CreateLogger<BackgroundTasks>());
-        StateMemory = new StateMemory(options, logs.CreateLogger<StateMemory>());
-        StateMemory.NoteStore(ports.Format);
         _unavailable = _starting;
-        _format = new FormatGate(ports.Format, ports.Time)
-        {
-            MaxFormat = options.MaxFormat,
-            Log = logs.CreateLogger<FormatGate>(),
-            Peers = new OtherServers(this),
-        };
-        _format.LogWarnings();
-        _alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Store, options, _clock, ports.Time);
-        _directory = NewShard(ShardKey.Directory, new ShardLayout(1));
-        _quorum = new AcceptorCheck(ports.Store, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
+        _directory = NewShard(new LedgerInfo(LedgerName.Directory, 1, default), 0);
+        _repair = _parts.CreateRepair(() => Shards);
+        _quorum = new AcceptorCheck(
+            ports.Acceptors, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
         _leadership = new CachedCall<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
-        _repair = ports.Mending is { } mending ? new VoteRepair(mending, () => Shards, logs.CreateLogger<VoteRepair>()) : null;
-        _repair?.LedgersSleep = _alarms is not null;
-        _fencing = ports.Followers is not { } probe ? null : new Fencing(
-            ports.OriginPrefix, probe, () => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this),
-            logs.CreateLogger<Fencing>())
-        {
-            LedgersMaySleep = options.SleepAfter is not null,
-            Notes = ports.Store.KeepsAlarms ? new FencingNotes(ports.Store, options.AcceptorTimeout, ports.Time) : null,
-        };
+        _fencing = _parts.CreateFencing(() => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this));
     }
 
     /// <inheritdoc/>
@@ -88,20 +66,20 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// <inheritdoc/>
     public override IReadOnlyList<string> Warnings =>
     [
-        .. _ports.Warnings, .. _format.Warnings, .. _ports.PassingWarnings().Union(Troubles.Select(trouble => trouble.Text)),
+        .. Format.Warnings, .. _ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
         .. Shard.WarnOfOutages(Shards), .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
 
         // Do not recommend --sleep-after to a server that can join a consortium, because such a server refuses the option.
-        .. _ports.Memberships is null ? AdviseSleep(_ports.Store, _options, Census) : [],
+        .. _ports.Memberships is null ? AdviseSleep(_ports.Acceptors, _options, Census) : [],
     ];
 
     /// <inheritdoc/>
     public override IReadOnlyList<Trouble> Troubles =>
     [
-        .. ProcessTroubles.Of(_ports.Store, _repair, Shards.SelectMany(shard => shard.Troubles)),
+        .. ProcessTroubles.Of(_ports.Acceptors, _repair, Shards.SelectMany(shard => shard.Troubles)),
         .. Trouble.Of(BackgroundWork.Members, Lies), .. _fencing?.Troubles ?? [], .. DeletionTroubles, .. SleepTroubles,
-        .. _background.Troubles,
+        .. _parts.Background.Troubles,
     ];
 
     /// <inheritdoc/>
@@ -135,11 +113,11 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             Led = [.. Shards.Select(shard => shard.Status)],
         }])
     {
-        Format = await _format.TryReadAsync(),
+        Format = await Format.TryReadAsync(),
     });
 
     /// <summary>Measures and limits the memory that the state of all shards uses.</summary>
-    public StateMemory StateMemory { get; }
+    public StateMemory StateMemory => _parts.Memory;
 
     /// <summary>
     /// The registry of the processes that serve this store, including this one; null if no other process can use the store.
@@ -177,10 +155,12 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     {
         // Start vote repair and the refresh of the acceptor plan (the record of which acceptors the store has) before the shards. A shard's
         // recovery may need repaired votes, or a plan that another process has written.
-        _repairLoop = _repair is null ? Task.CompletedTask : _background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
+        _repairLoop = _repair is null
+            ? Task.CompletedTask
+            : _parts.Background.RunAsync(BackgroundWork.Mending, _repair.RunAsync, _drained.Token);
         RunUntilDrain(BackgroundWork.Change, stop => KeepAcceptorsAsync(
-            _ports.Store, _ports.Mending?.CopyNotes, _ports.Format is not null, _options, _ports.Entropy, _ports.Time,
-            _logs.CreateLogger<Shard>(), stop));
+            _ports.Acceptors, _ports.Mending?.CopyNotes, _ports.Format is not null, _options, _ports.Entropy, _ports.Time,
+            _parts.Logs.CreateLogger<Shard>(), stop));
         _loops.Enqueue(Run(_directory, _drained.Token));
         await _directory.Recovered.WaitAsync(cancellationToken);
         var sleep = await PrepareSleepAsync(cancellationToken);
@@ -209,7 +189,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
             // Tell the process clock the time of the shard's newest block. A leader does that during its recovery, but a consortium's shard
             // does not.
-            _clock.Note(shard.Read(state => state.HeadTimestamp));
+            _parts.Clock.Note(shard.Read(state => state.HeadTimestamp));
         }
 
         // Marks the service as available, unless a drain has begun in the meantime.
@@ -231,7 +211,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     public async Task AskFollowersAsync(CancellationToken cancellationToken)
     {
         var start = _ports.Time.GetTimestamp();
-        var canRepair = _repair is not null && _ports.Store.Plan.Acceptors.Count > 1;
+        var canRepair = _repair is not null && _ports.Acceptors.Plan.Acceptors.Count > 1;
         while (true)
         {
             try
@@ -421,9 +401,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
     private OpenLedger Open(LedgerInfo info) => _ledgers.GetOrAdd(info.Name, name =>
     {
-        var shards = Enumerable.Range(0, info.Shards)
-            .Select(n => NewShard(new ShardKey(info.Name, n), info.Layout, info.Members, info.FirstSet, info.TimeZone, info.Deletion))
-            .ToArray();
+        var shards = Enumerable.Range(0, info.Shards).Select(number => NewShard(info, number)).ToArray();
         var maySleep = shards[0].Sleep is not null;
         var ledger = new LedgerShards(info, maySleep ? [WakeOnCall(shards[0])] : (IReadOnlyList<IShard>)shards, _options, _ports.Time);
 
@@ -437,40 +415,18 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             loops.Add(maySleep ? ForgetAfterAsync(loop, shard) : loop);
             if (shards.Length > 1)
             {
-                _background.Start(BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(shard, _logs.CreateLogger<Shard>(), stop), end.Token);
+                var log = _parts.Logs.CreateLogger<Shard>();
+                _parts.Background.Start(BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(shard, log, stop), end.Token);
             }
         }
 
         return new OpenLedger(ledger, shards, loops, end);
     });
 
-    private Shard NewShard(
-        ShardKey key, ShardLayout layout, Hash256? members = null, AcceptorSetId firstSet = default,
-        string timeZone = LedgerCalendar.Utc, LedgerDeletion? deletion = null) => new(
-        key,
-        new ShardIdentity(layout.Shards, new ShardOrigin(_ports.OriginPrefix, key).ToString())
-        {
-            Together = layout.Together,
-            Members = members,
-            TimeZone = timeZone,
-        },
-        new ShardPorts(_ports.Store, _ports.Index, _ports.Signer, _ports.Entropy, _ports.Time)
-        {
-            Cache = _cache,
-            Checkpoints = _ports.Checkpoints,
-            Clock = _clock,
-            FirstSet = firstSet,
-            Deletion = deletion,
-            Format = _format,
-            Memory = StateMemory,
-            Witnesses = _ports.Witnesses,
-            Memberships = _ports.Memberships,
-        },
-        _options,
-        _logs.CreateLogger<Shard>());
+    private Shard NewShard(LedgerInfo ledger, int number) => _parts.CreateLeader(ledger, number, _ports.Acceptors);
 
     private void RunUntilDrain(BackgroundWork work, Func<CancellationToken, Task> loop) =>
-        _loops.Enqueue(_background.RunAsync(work, loop, _draining.Token));
+        _loops.Enqueue(_parts.Background.RunAsync(work, loop, _draining.Token));
 
     private Task Run(Shard shard, CancellationToken end)
     {
@@ -479,7 +435,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         {
             var keeper = new CheckpointKeeper(shard, log, _ports.Time);
             _keepers[shard.Key] = keeper;
-            _background.Start(BackgroundWork.Checkpoints, keeper.RunAsync, end);
+            _parts.Background.Start(BackgroundWork.Checkpoints, keeper.RunAsync, end);
         }
 
         return loop;

@@ -48,7 +48,7 @@ internal sealed partial class SiloShards
         var layout = _cluster.Layout;
         if (layout != _layout)
         {
-            _movedAt = _ports.SiloTime.GetTimestamp();
+            _movedAt = Time.GetTimestamp();
             _layout = layout;
             Alarms?.NoteMove();
             _rivals.NoteMove();
@@ -59,13 +59,13 @@ internal sealed partial class SiloShards
     // blocks. An idle leader would not find those blocks, or the expiry times that they set, until its next call.
     private void ConfirmAfterMove()
     {
-        if (_movedAt is not { } at || _ports.SiloTime.GetElapsedTime(at) < TimeToAgree || !_confirming.IsCompleted)
+        if (_movedAt is not { } at || Time.GetElapsedTime(at) < TimeToAgree || !_confirming.IsCompleted)
         {
             return;
         }
 
         _movedAt = null;
-        _confirming = _background.TryRoundAsync(
+        _confirming = _parts.Background.TryRoundAsync(
             BackgroundWork.Cluster, "The silo could not confirm that it leads its shards.",
             () => Workers.RunAsync(LedHere, ConfirmationsAtOnce, TryConfirmAsync, CancellationToken.None));
     }
@@ -83,14 +83,14 @@ internal sealed partial class SiloShards
 
     private void LookAtMajority()
     {
-        if (_majorityRead is var (done, at) && (!done.IsCompleted || _ports.SiloTime.GetElapsedTime(at) < MajorityPeriod))
+        if (_majorityRead is var (done, at) && (!done.IsCompleted || Time.GetElapsedTime(at) < MajorityPeriod))
         {
             return;
         }
 
         _majorityRead = (
-            _background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not check its acceptors.", ReadMajorityAsync),
-            _ports.SiloTime.GetTimestamp());
+            _parts.Background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not check its acceptors.", ReadMajorityAsync),
+            Time.GetTimestamp());
     }
 
     private async Task ReadMajorityAsync()

@@ -19,14 +19,14 @@ internal sealed partial class SiloShards
     /// Polls the alarms, which are the stored rows that say when a ledger must be woken. Null unless the option that lets ledgers sleep is
     /// set.
     /// </summary>
-    public AlarmWatch? Alarms { get; }
+    public AlarmWatch? Alarms => _parts.Alarms;
 
     /// <summary>The summary of all ledgers, from this silo's copy of the ledger directory; null while the silo has no copy.</summary>
     public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
 
     /// <summary>The standbys that are behind, without those of idle ledgers that were just reopened.</summary>
     public IEnumerable<ShardStandby> Lagging => CopyUnderLock(() => _standbys.Values)
-        .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && _ports.SiloTime.GetElapsedTime(at) < TimeForStandby))
+        .Where(one => one.Standby.IsBehind && !(one.WokenAt is { } at && Time.GetElapsedTime(at) < TimeForStandby))
         .Select(one => one.Standby);
 
     // True if this silo leaves idle ledgers closed ("asleep"), and opens only the others.
@@ -92,7 +92,7 @@ internal sealed partial class SiloShards
             {
                 _cluster.ReportStart($"The silo cannot read the alarms of sleeping ledgers: {e.Message}");
                 LogAlarmsUnreadable(_log, e.Message);
-                await Task.Delay(CheckPeriod, _ports.SiloTime, cancellationToken);
+                await Task.Delay(CheckPeriod, Time, cancellationToken);
             }
         }
     }

@@ -18,10 +18,8 @@ internal sealed partial class SiloShards : IDisposable
     private static readonly TimeSpan ClosingPause = TimeSpan.FromMilliseconds(20);
 
     private readonly ISiloCluster _cluster;
-    private readonly SiloPorts _ports;
-    private readonly ShardOptions _options;
-    private readonly BackgroundTasks _background;
-    private readonly ILoggerFactory _logs;
+    private readonly HostParts _parts;
+    private readonly StandbySettings _settings;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _replays;
@@ -44,26 +42,24 @@ internal sealed partial class SiloShards : IDisposable
     private Task _watching = Task.CompletedTask;
     private int _failures;
 
-    public SiloShards(ISiloCluster cluster, SiloPorts ports, ShardOptions options, BackgroundTasks background, ILoggerFactory logs)
+    public SiloShards(ISiloCluster cluster, HostParts parts, StandbySettings settings)
     {
         _cluster = cluster;
-        _ports = ports;
-        _options = options;
-        _replays = new SemaphoreSlim(ports.ReplaysAtOnce);
-        _background = background;
-        _logs = logs;
-        _log = logs.CreateLogger<SiloShards>();
-        Memory = new StateMemory(options, logs.CreateLogger<StateMemory>());
-        _rivals = new RivalWatch(ports.SiloTime, _log);
-        _majority = new AcceptorCheck(ports.Acceptors, options.AcceptorTimeout, ports.SiloTime);
-        Alarms = options.SleepAfter is null ? null : new AlarmWatch(ports.Acceptors, options, ports.Standby.Clock, ports.Standby.Time);
-        Repair = ports.Mending is { } mending ? new VoteRepair(mending, () => LedHere, logs.CreateLogger<VoteRepair>()) : null;
-        Repair?.LedgersSleep = Alarms is not null;
-        _gauges = ports.HasGauges ? new ShardGauges(() => LedHere, () => StandbysHere, () => cluster.IsDemoted) { Memory = Memory } : null;
+        _parts = parts;
+        _settings = settings;
+        _replays = new SemaphoreSlim(settings.ReplaysAtOnce);
+        _log = parts.Logs.CreateLogger<SiloShards>();
+        _rivals = new RivalWatch(Time, _log);
+        _majority = new AcceptorCheck(parts.Ports.Acceptors, parts.Options.AcceptorTimeout, Time);
+        Repair = parts.CreateRepair(() => LedHere);
+        if (settings.HasGauges)
+        {
+            _gauges = new ShardGauges(() => LedHere, () => StandbysHere, () => cluster.IsDemoted) { Memory = Memory };
+        }
     }
 
     /// <summary>Counts and limits the state of the shards that are led or followed here.</summary>
-    public StateMemory Memory { get; }
+    public StateMemory Memory => _parts.Memory;
 
     /// <summary>Repairs the votes of the shards; null for a store that is not repaired.</summary>
     public VoteRepair? Repair { get; }
@@ -80,7 +76,7 @@ internal sealed partial class SiloShards : IDisposable
 
     /// <summary>A health warning for each background task of the shards and their acceptors that is failing now.</summary>
     public IReadOnlyList<Trouble> Troubles => ProcessTroubles.Of(
-        _ports.Acceptors, Repair,
+        _parts.Ports.Acceptors, Repair,
         [.. LedHere.SelectMany(shard => shard.Troubles), .. StandbysHere.SelectMany(one => one.Troubles), .. _rivals.Troubles]);
 
     /// <summary>The state of the shards, for the <see cref="FailoverRule"/>.</summary>
@@ -109,6 +105,8 @@ internal sealed partial class SiloShards : IDisposable
 
     /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
     public int Known => Census is { } census ? census.Count + census.Spread.Sum(ledger => ledger.Shards - 1) : 0;
+
+    private TimeProvider Time => _parts.Ports.ProcessTime;
 
     /// <summary>Returns a ledger's entry in the ledger directory; null if this silo has not read that entry yet.</summary>
     public LedgerInfo? Find(LedgerName ledger) => LedgersSleep ? FindListed(ledger) : _ledgers.GetValueOrDefault(ledger);
@@ -159,7 +157,7 @@ internal sealed partial class SiloShards : IDisposable
                 led.End("The ledger was deleted.");
             }
 
-            await Task.Delay(ClosingPause, _ports.SiloTime);
+            await Task.Delay(ClosingPause, Time);
         }
     }
 
@@ -233,7 +231,7 @@ internal sealed partial class SiloShards : IDisposable
     }
 
     /// <summary>Starts the periodic check, which opens and closes shards as the placement changes.</summary>
-    public void Watch() => _watching = _cluster.RunAsync(() => MemoryShortage.OutlastAsync(WatchAsync, _ports.SiloTime));
+    public void Watch() => _watching = _cluster.RunAsync(() => MemoryShortage.OutlastAsync(WatchAsync, Time));
 
     /// <summary>Stops the periodic check, and lets the shards that are led here finish their work.</summary>
     public async Task DrainAsync(CancellationToken cancellationToken)
@@ -302,7 +300,7 @@ internal sealed partial class SiloShards : IDisposable
     {
         var all = CopyUnderLock(() => _standbys.Values);
         var reads = Task.WhenAll(all.Select(followed => followed.FirstRead));
-        while (await Task.WhenAny(reads, Task.Delay(ReportPeriod, _ports.SiloTime, cancellationToken)) != reads)
+        while (await Task.WhenAny(reads, Task.Delay(ReportPeriod, Time, cancellationToken)) != reads)
         {
             cancellationToken.ThrowIfCancellationRequested();
             var late = all.Where(followed => !followed.FirstRead.IsCompleted).ToArray();
@@ -321,8 +319,9 @@ internal sealed partial class SiloShards : IDisposable
         while (!_stopping.IsCancellationRequested)
         {
             var moved = _cluster.Moved;
-            await _background.TryRoundAsync(BackgroundWork.Cluster, "The silo could not check its shards, and will retry.", CheckAsync);
-            await moved.WaitAsync(CheckPeriod, _ports.SiloTime, _stopping.Token)
+            await _parts.Background.TryRoundAsync(
+                BackgroundWork.Cluster, "The silo could not check its shards, and will retry.", CheckAsync);
+            await moved.WaitAsync(CheckPeriod, Time, _stopping.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
     }
@@ -377,7 +376,7 @@ internal sealed partial class SiloShards : IDisposable
         }
 
         // Wait long enough for a demotion, which costs less than leaving. The time that a demotion takes grows with the failover timeout.
-        var maxFailures = Math.Max(5, (int)(4 * _ports.FailoverAfter / CheckPeriod));
+        var maxFailures = Math.Max(5, (int)(4 * _settings.FailoverAfter / CheckPeriod));
         _failures = failed is null ? 0 : _failures + 1;
         if (_failures == maxFailures && _cluster.HasOthers)
         {
@@ -466,11 +465,11 @@ internal sealed partial class SiloShards : IDisposable
         {
             if (!_stopping.IsCancellationRequested && !_led.ContainsKey(key) && !_standbys.ContainsKey(key) && !IsDeleted(key.Ledger))
             {
-                var ports = _ports.Standby with { FirstSet = Find(key.Ledger)?.FirstSet ?? default, Memory = Memory };
-                var standby = new ShardStandby(key, ports, _options, _logs.CreateLogger<ShardStandby>());
-                _standbys[key] = new RunningStandby(standby, _replays, _ports.SiloTime, _cluster.RunAsync, _log)
+                var ports = _parts.PortsOfReader(_settings.Readers) with { FirstSet = Find(key.Ledger)?.FirstSet ?? default };
+                var standby = new ShardStandby(key, ports, _parts.Options, _parts.Logs.CreateLogger<ShardStandby>());
+                _standbys[key] = new RunningStandby(standby, _replays, Time, _cluster.RunAsync, _log)
                 {
-                    WokenAt = _cluster.HasJoined && MaySleep(key) ? _ports.SiloTime.GetTimestamp() : null,
+                    WokenAt = _cluster.HasJoined && MaySleep(key) ? Time.GetTimestamp() : null,
                 };
             }
         }

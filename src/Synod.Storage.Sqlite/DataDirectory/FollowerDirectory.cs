@@ -105,7 +105,7 @@ public sealed class FollowerDirectory : IFollowerNotes, ICosignedNotes, IAsyncDi
         new(sources, _votes, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
         {
             Format = Store.Format,
-            Warnings = Store.Warnings,
+            Warnings = () => Store.Warnings,
         };
 
     /// <summary>Notes that the copy must catch up, if no replica has run on this directory. Call it before the sources are saved.</summary>

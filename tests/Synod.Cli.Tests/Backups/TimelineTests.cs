@@ -269,7 +269,7 @@ public sealed class TimelineTests : IDisposable
     private static string Text(JsonElement value, string name) => value.GetProperty(name).ToString();
 
     private Task<RunningServer> ServeAsync(string data) =>
-        RunningServer.StartAsync(new ServerOptions(_scratch[data], _url, Origin: "example.com") { AllowsPrivateWebhooks = true });
+        RunningServer.StartAsync(new ServerOptions(_scratch[data], _url) { Origin = "example.com", AllowsPrivateWebhooks = true });
 
     private Task<RunningServer> FollowAsync(string data) =>
         RunningServer.StartFollowerAsync(_scratch[data], _scratch["trust"], new FollowedService(new Uri(_url)));

@@ -17,7 +17,7 @@ internal sealed class RunningServer : IAsyncDisposable
     public IEnumerable<Endpoint> Endpoints => _server.ListEndpoints();
 
     public static Task<RunningServer> StartAsync(string data, int acceptors = 1) =>
-        StartAsync(new ServerOptions(data, "http://127.0.0.1:0", acceptors, "synod/test"));
+        StartAsync(new ServerOptions(data, "http://127.0.0.1:0") { Acceptors = acceptors, Origin = "synod/test" });
 
     /// <summary>Creates a store, unless there is one. Commands need it before they can give a directory its first key.</summary>
     public static async Task CreateStoreAsync(string data)
@@ -29,13 +29,15 @@ internal sealed class RunningServer : IAsyncDisposable
     }
 
     /// <summary>A server on a directory that is there, whatever its origin is.</summary>
-    public static Task<RunningServer> StartCopyAsync(string data) => StartAsync(new ServerOptions(data, "http://127.0.0.1:0", null, null));
+    public static Task<RunningServer> StartCopyAsync(string data) => StartAsync(new ServerOptions(data, "http://127.0.0.1:0"));
 
     /// <summary>A server on tables, whose key is in a directory.</summary>
     public static Task<RunningServer> StartOnTablesAsync(
         string connection, string key, int acceptors, string? serviceId = null, string? data = null) =>
-        StartAsync(new ServerOptions(data, "http://127.0.0.1:0", acceptors, "synod/test")
+        StartAsync(new ServerOptions(data, "http://127.0.0.1:0")
         {
+            Acceptors = acceptors,
+            Origin = "synod/test",
             Stores = [connection],
             Key = key,
             ServiceId = serviceId,

@@ -22,7 +22,7 @@ public sealed class FollowerTests : IDisposable
     [Fact]
     public async Task A_follower_of_many_shards_needs_no_place_among_the_readers_of_its_source()
     {
-        await using var source = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0", 1, null)
+        await using var source = await RunningServer.StartAsync(new ServerOptions(_scratch.Data, "http://127.0.0.1:0")
         {
             MaxReaders = 1,
         });

@@ -52,7 +52,7 @@ public class TablesTests
         var location = new TablesLocation([home.ConnectionString, home.ConnectionString, other.ConnectionString], scratch["signing.key"]);
         await using var store = await TablesSiloStore.OpenAsync(location, new SynodSiloOptions { Data = scratch["index"] }, 0, default);
         await using var services = new ServiceCollection().AddLogging().AddSerializer().BuildServiceProvider();
-        var storage = store.CreateSlotStorages(services)[3];
+        var storage = store.CreateSlotStorage(3, services);
         var table = new TableClient(other.ConnectionString, "SynodVotes");
         await table.DeleteAsync();
 
@@ -64,8 +64,8 @@ public class TablesTests
         Assert.Single(await table.QueryAsync<TableEntity>().ToListAsync());
 
         // An acceptor that is added later gets a provider for its own account.
-        await store.Acceptors.RequestChangeAsync([3], [home.ConnectionString], default);
-        storage = store.CreateLateSlotStorage(4, services);
+        await store.Store.Acceptors.RequestChangeAsync([3], [home.ConnectionString], default);
+        storage = store.CreateSlotStorage(4, services);
         await VoteAsync();
         Assert.Single(await new TableClient(home.ConnectionString, "SynodVotes").QueryAsync<TableEntity>().ToListAsync());
 

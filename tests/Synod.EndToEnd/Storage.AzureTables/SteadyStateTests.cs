@@ -58,7 +58,7 @@ public sealed class SteadyStateTests(AzuriteTables azurite) : IDisposable
         await azurite.Table(_votes).CreateIfMissingAsync(default);
         var table = azurite.Table(_votes, votes);
         var ledgers = new LocalLedgers(
-            new LocalPorts(
+            new HostPorts(
                 [.. Enumerable.Range(1, Acceptors).Select(number => AcceptorOver(new AzureTablesSlotStore(table, "synod", number)))],
                 new MemoryShardIndex(),
                 signer, new CryptographicEntropy(), TimeProvider.System, "test.example"),

@@ -21,7 +21,7 @@ public sealed class BackgroundFailureTests : IDisposable
         using var logs = new LoggerFactory([_log]);
         var broken = Break(disks.NewPorts());
         var acceptors = StoreAcceptors.Fixed([new MemorySlotStore()]);
-        var ports = new LocalPorts(acceptors, broken.Index, broken.Signer, broken.Entropy, broken.Time, broken.OriginPrefix)
+        var ports = new HostPorts(acceptors, broken.Index, broken.Signer, broken.Entropy, broken.Time, broken.OriginPrefix)
         {
             Mending = broken.Mending,
         };

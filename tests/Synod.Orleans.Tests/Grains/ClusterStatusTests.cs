@@ -114,7 +114,7 @@ public class ClusterStatusTests
         async Task UntilAllKnowAsync(LedgerName ledger)
         {
             var newest = (await cluster.WithBank(ledger).Ledger.FindAsync(default))!.Heads[0].Timestamp;
-            foreach (var clock in cluster.Silos.Select(silo => silo.ServiceProvider.GetRequiredService<ClusterPorts>().Clock))
+            foreach (var clock in cluster.Silos.Select(silo => silo.ServiceProvider.GetRequiredService<ProcessClock>()))
             {
                 await Eventually.ReadAsync(() => Task.FromResult(clock.NewestBlock), known => known >= newest);
             }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Client.Tests;
+using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;
@@ -14,7 +15,8 @@ public class SiloReadinessTests
         var (clock, members) = (new ManualTimeProvider(), new Members());
         using var signer = new TestSigner();
         var none = Runtime.StoreAcceptors.Fixed([]);
-        var ports = new ClusterPorts(none, new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test") { Store = "test" };
+        var host = new HostPorts(none, new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test");
+        var ports = new ClusterPorts(host) { Store = "test" };
         using var readiness = new SiloReadiness(new Host(), members, ports, NullLogger<SiloReadiness>.Instance);
         readiness.Join();
         Assert.Null(readiness.Unavailable);

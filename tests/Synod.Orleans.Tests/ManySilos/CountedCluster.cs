@@ -169,9 +169,8 @@ internal sealed class CountedCluster : IAsyncDisposable
             options.SleepAfter = TimeSpan.FromHours(1);
         });
         var createPorts = silo.Services.Last(service => service.ServiceType == typeof(ClusterPorts)).ImplementationFactory!;
-        silo.Services.AddSingleton(services => (ClusterPorts)createPorts(new WithClock(services, _clock)));
         silo.Services.AddSingleton(
-            services => services.GetRequiredService<ClusterPorts>().ToSiloPorts() with { SiloTime = new WithRealTimers(_clock) });
+            services => (ClusterPorts)createPorts(new WithClock(services, _clock)) with { ProcessTime = new WithRealTimers(_clock) });
     }
 
     /// <summary>A silo's checks of its majority and its leaders then fall due by the test's steps, not by the machine's speed.</summary>

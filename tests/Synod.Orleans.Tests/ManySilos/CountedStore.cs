@@ -1,5 +1,3 @@
-using Orleans.Storage;
-using Synod.Grains;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Memory;
@@ -27,7 +25,7 @@ internal sealed class CountedStore : IDisposable
         var tables = await SharedTables.OpenOrCreateAsync(
             new MemoryBackend(_accounts), [.. _accounts.Select(one => one.Name)], _accounts.Length, null, null, _ => _signer,
             TimeProvider.System, cancellationToken);
-        return new OfSilo(tables, _signer);
+        return new SiloStore(new OfSilo(tables, _signer));
     }
 
     public void Dispose()
@@ -36,7 +34,7 @@ internal sealed class CountedStore : IDisposable
         _scratch.Dispose();
     }
 
-    private sealed class OfSilo(SharedTables tables, ICheckpointSigner signer) : SiloStore
+    private sealed class OfSilo(SharedTables tables, ICheckpointSigner signer) : Store
     {
         public override string Id => tables.StoreId;
 
@@ -53,9 +51,6 @@ internal sealed class CountedStore : IDisposable
         public override IStoreFormat Format => tables.Format;
 
         public override ICheckpointLog Checkpoints => tables.Checkpoints;
-
-        public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) =>
-            tables.Acceptors.ToDictionary(one => one.Number, IGrainStorage (one) => new VotesAsGrainStorage(one.Store!));
 
         public override ValueTask DisposeAsync() => default;
     }

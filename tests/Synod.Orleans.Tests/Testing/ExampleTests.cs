@@ -27,7 +27,7 @@ public class ExampleTests
     [Fact]
     public async Task Grains_and_the_test_have_a_client()
     {
-        await using var cluster = new TestClusterBuilder(initialSilosCount: 3).AddSynodLedger(slotGrains: true).Build();
+        await using var cluster = new TestClusterBuilder(initialSilosCount: 3).AddSynodLedger().Build();
         await cluster.DeployAsync();
         var ledger = cluster.ServiceProvider.GetRequiredService<ISynodClient>();
         await Bank.OpenAsync(cluster.Client);
@@ -88,8 +88,8 @@ public class ExampleTests
     public async Task Votes_go_through_slot_grains_and_outlive_all_silos()
     {
         var votes = 0;
-        var builder = new InProcessTestClusterBuilder(1).AddSynodLedger(slotGrains: true);
-        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger(options => options.Acceptors = 3).AddIncomingGrainCallFilter(call =>
+        var builder = new InProcessTestClusterBuilder(1).AddSynodLedger();
+        builder.ConfigureSilo((_, silo) => silo.AddIncomingGrainCallFilter(call =>
         {
             Interlocked.Add(ref votes, call.Grain is ISlotGrain ? 1 : 0);
             return call.Invoke();

@@ -38,7 +38,7 @@ public class UnrecordedErasureTests
 
         async Task ServeAsync(int seed)
         {
-            var ports = new LocalPorts(
+            var ports = new HostPorts(
                 [StoredAcceptor.Over(votes)], machine.Index, machine.Signer, new SeededEntropy(seed), machine.Time,
                 new Proofs.Timeline(7).PrefixOf("test.example"));
             await using var restored = new LocalLedgers(ports, machine.Options, NullLoggerFactory.Instance);

@@ -52,8 +52,8 @@ internal sealed class Machine(int acceptors = 1) : IAsyncDisposable
     {
         var (entropy, time) = (new SeededEntropy(++_starts), Clock ?? Time);
         var ports = KeepsAlarms
-            ? new LocalPorts(StoreAcceptors.Fixed(Stores), Index, Signer, entropy, time, Origin) { Format = Format }
-            : new LocalPorts(
+            ? new HostPorts(StoreAcceptors.Fixed(Stores), Index, Signer, entropy, time, Origin) { Format = Format }
+            : new HostPorts(
                 [.. Stores.Select((store, i) => LostAcceptors.Contains(i) ? null : AcceptorOver(store))], Index, Signer, entropy, time,
                 Origin)
             {

@@ -264,7 +264,7 @@ public sealed class OutOfMemoryTests
             [new LyingSourceTests.Source(server, server, block => block)], new FaultySlotStore(), new MemoryShardIndex(), notes, signer,
             new SeededEntropy(1), Simulated.Time);
         var trusted = VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey);
-        var replica = new Follower(ports, [trusted], Options, NullLogger.Instance);
+        var replica = new Follower(ports, [trusted], Options, NullLoggerFactory.Instance);
         await replica.LoadAsync();
         var running = replica.RunAsync(stop.Token);
         await Simulated.AdvanceAsync(Second);

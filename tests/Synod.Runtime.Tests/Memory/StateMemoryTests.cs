@@ -198,7 +198,7 @@ public sealed class StateMemoryTests
         await using var machine = await OvergrownAsync(crashes);
         var ports = new FollowerPorts(
             [], machine.Stores[0], machine.Index, new FollowerNotes(), machine.Signer, new SeededEntropy(7), machine.Time);
-        var follower = new Follower(ports, [], Small with { HasMoreLiveBytes = _ => true }, NullLogger.Instance);
+        var follower = new Follower(ports, [], Small with { HasMoreLiveBytes = _ => true }, NullLoggerFactory.Instance);
 
         await follower.LoadAsync();
 

@@ -126,7 +126,7 @@ public sealed class CatchUpTests : IAsyncDisposable
             new FollowerPorts(
                 [source], new BufferedVotes(_votes), new MemoryShardIndex(), _notes, _own, new SeededEntropy(1), Simulated.Time),
             TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default)), new ShardOptions(),
-            NullLogger.Instance);
+            NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);
     }

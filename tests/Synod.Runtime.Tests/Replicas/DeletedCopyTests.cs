@@ -173,7 +173,7 @@ public class DeletedCopyTests
             Simulated.Time);
         var follower = new Follower(
             ports with { KeepsDeleted = keeps }, [VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey)],
-            options ?? new ShardOptions(), NullLogger.Instance);
+            options ?? new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();
         var running = follower.RunAsync(stop.Token);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(0.2));

@@ -181,7 +181,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
             MaxPolledShards = sources[0].Sleeps ? 1 : 64,
         };
         var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
-        _follower = new Follower(ports, trusted, new ShardOptions(), NullLogger.Instance);
+        _follower = new Follower(ports, trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);
         await Simulated.AdvanceAsync(Moment);

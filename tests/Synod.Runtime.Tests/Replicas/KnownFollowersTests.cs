@@ -113,7 +113,7 @@ public class KnownFollowersTests
     public async Task Where_ledgers_sleep_the_oldest_one_has_the_notes_for_all_and_passes_them_on()
     {
         await using var machine = new Machine();
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             StoreAcceptors.Fixed(machine.Stores), machine.Index, machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example");
         var options = new ShardOptions { SleepAfter = TimeSpan.FromSeconds(5), DeletionGrace = TimeSpan.Zero };
         await using var server = new LocalLedgers(ports, options, NullLoggerFactory.Instance);
@@ -245,7 +245,7 @@ public class KnownFollowersTests
         machine.Stores[0].FlipBit(BankShard, new Slot(2), -1);
         machine.Stores[1].FlipBit(BankShard, new Slot(slot), -1);
         var (store, entropy) = (StoreAcceptors.Fixed(machine.Stores), new SeededEntropy(99));
-        var ports = new LocalPorts(store, new FaultyShardIndex(), machine.Signer, entropy, Simulated.Time, machine.Origin)
+        var ports = new HostPorts(store, new FaultyShardIndex(), machine.Signer, entropy, Simulated.Time, machine.Origin)
         {
             Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
             Followers = new SilentFollowers(),

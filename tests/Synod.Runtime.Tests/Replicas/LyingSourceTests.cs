@@ -93,7 +93,7 @@ public sealed class LyingSourceTests : IAsyncDisposable
         var follower = new Follower(
             new FollowerPorts(
                 [source], new MemorySlotStore(), new MemoryShardIndex(), notes, own, new SeededEntropy(1), Simulated.Time),
-            trusted, new ShardOptions(), NullLogger.Instance);
+            trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();
         var running = follower.RunAsync(stop.Token);
         var evidence = await notes.First.Task;

@@ -148,7 +148,8 @@ public sealed class ManyFollowedTests : IAsyncDisposable
         var ports = new FollowerPorts(
             sources, new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), _own, new SeededEntropy(1), Simulated.Time);
         var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
-        _follower = new Follower(ports with { MaxPolledShards = 1, MaxUncompared = Uncompared }, trusted, new(), NullLogger.Instance);
+        _follower = new Follower(
+            ports with { MaxPolledShards = 1, MaxUncompared = Uncompared }, trusted, new(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);
         await Simulated.AdvanceAsync(Moment);

@@ -71,7 +71,7 @@ public sealed class RefusedBlockTests : IAsyncDisposable
         };
         var notes = new FollowerNotes();
         var ports = new FollowerPorts([new Unreachable()], _machine.Stores[0], index, notes, _own, new SeededEntropy(1), Simulated.Time);
-        var follower = new Follower(ports with { Witness = ("witness", notes) }, trusted, new ShardOptions(), NullLogger.Instance);
+        var follower = new Follower(ports with { Witness = ("witness", notes) }, trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();
         return (follower, SignedNote.Compose(newest.ToText(), VerifierKey.For(newest.Origin, _machine.Signer.PublicKey), signature));
     }

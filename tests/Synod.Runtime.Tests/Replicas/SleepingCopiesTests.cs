@@ -390,7 +390,7 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
 
     private async Task<LocalLedgers> ServeAsync(IReadOnlyList<ISlotStore?> stores, IShardIndex index)
     {
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             StoreAcceptors.Fixed(stores), index, _machine.Signer, new SeededEntropy(2 + _others.Count), Simulated.Time, "test.example")
         {
         };
@@ -441,7 +441,7 @@ public sealed class SleepingCopiesTests : IAsyncDisposable
             MaxUncomparedAsleep = Week,
         };
         var trusted = VerifierKey.For("test.example/synod/0", _machine.Signer.PublicKey);
-        var follower = new Follower(ports, [trusted], new ShardOptions(), NullLogger.Instance);
+        var follower = new Follower(ports, [trusted], new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();
         return follower;
     }

@@ -124,7 +124,7 @@ public class DeletionTests
         await server.Shards.Last().SubmitAsync([new ChangeShardState(LedgerState.Ending, 2)], default);
         await machine.CrashAsync();
         await machine.Time.AdvanceAsync(5 * Second);
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [StoredAcceptor.Over(machine.Stores[0])], machine.Index, machine.Signer, new SeededEntropy(9), machine.Time,
             new Proofs.Timeline(7).PrefixOf("test.example"));
         await using var restored = new LocalLedgers(ports, NoGrace, NullLoggerFactory.Instance);

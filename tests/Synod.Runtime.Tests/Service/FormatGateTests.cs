@@ -166,7 +166,7 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
         using var own = new TestSigner();
         var ports = new FollowerPorts(
             [], new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), own, new SeededEntropy(1), _machine.Time);
-        ILedgerService replica = new Follower(ports with { Format = _format }, [], new ShardOptions(), NullLogger.Instance);
+        ILedgerService replica = new Follower(ports with { Format = _format }, [], new ShardOptions(), NullLoggerFactory.Instance);
 
         await Assert.ThrowsAsync<UnavailableException>(
             async () => await replica.RequireFormatAsync(StoreFormats.Newest, "a test", default));

@@ -169,7 +169,7 @@ public sealed class PollerTests : IAsyncLifetime, IAsyncDisposable
     {
         var store = StoreAcceptors.Fixed(_machine.Stores);
         var blind = new FilteredAlarms(store, method => !IsPoll(method));
-        var ports = new LocalPorts(blind, _machine.Index, _machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example")
+        var ports = new HostPorts(blind, _machine.Index, _machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example")
         {
         };
         _server = new LocalLedgers(ports, Options, NullLoggerFactory.Instance);

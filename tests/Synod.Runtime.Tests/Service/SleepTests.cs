@@ -380,7 +380,7 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
     private LocalLedgers NewServer()
     {
         var (store, entropy) = (StoreAcceptors.Fixed(_machine.Stores), new SeededEntropy(_servers.Count));
-        var ports = new LocalPorts(store, _machine.Index, _machine.Signer, entropy, Simulated.Time, "test.example")
+        var ports = new HostPorts(store, _machine.Index, _machine.Signer, entropy, Simulated.Time, "test.example")
         {
             Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
         };

@@ -66,7 +66,7 @@ public sealed class IdleShardTests : IDisposable
         var index = OpenIndex(new SegmentOptions { Memtables = memtables }, hasIndexInBlobs);
         await using var closing = (IAsyncDisposable)index;
         var store = new MemoryStore();
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [.. store.Acceptors.Select(StoredAcceptor.Over)], index, store.Signer, new CryptographicEntropy(), TimeProvider.System,
             store.Origin);
         await using var ledgers = new LocalLedgers(ports, new ShardOptions { StateLimitMib = LimitMib }, NullLoggerFactory.Instance);

@@ -21,7 +21,7 @@ public sealed class ReceiptTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await using var server = await SynodServer.StartAsync(
-            new ServerOptions(Path.Combine(_root, "data"), "http://127.0.0.1:0", Origin: "synod/test"), TextWriter.Null, default);
+            new ServerOptions(Path.Combine(_root, "data"), "http://127.0.0.1:0") { Origin = "synod/test" }, TextWriter.Null, default);
         using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.Single()) };
         var client = Patient.Client(http);
         await client.CreateLedgerAsync(Bank, Shards);

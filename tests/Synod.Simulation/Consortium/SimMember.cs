@@ -45,7 +45,7 @@ internal sealed class SimMember(ConsortiumSimulation run, string name)
         var votes = new SimSlotStore(
             run.World, _votes, process, () => FaultMix.None,
             (_, shard, _, state) => run.World.Check(() => run.Checker.Stored(folder, shard, state.Vote?.Value)));
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [StoredAcceptor.Over(votes)], _index, new SimKeys(0), new SimEntropy(_random.Fork()), process.Time, name + ".example");
         var ledgers = Ledgers = new LocalLedgers(
             ports with { Memberships = new SimMemberFiles(run, this, process) },

@@ -5,7 +5,7 @@ using Synod.Runtime;
 namespace Synod.Simulation;
 
 /// <summary>A silo whose copy of the directory lists a ledger as open for ever. It leads the shards from the first request on.</summary>
-internal sealed class StaleSilo(LedgerInfo copied, LocalPorts ports, ShardOptions options, ILoggerFactory logs) : LedgerService
+internal sealed class StaleSilo(LedgerInfo copied, HostPorts ports, ShardOptions options, ILoggerFactory logs) : LedgerService
 {
     private Task<LedgerShards>? _ledger;
 
@@ -34,7 +34,7 @@ internal sealed class StaleSilo(LedgerInfo copied, LocalPorts ports, ShardOption
     {
         var shard = new Shard(
             key, new ShardIdentity(copied.Shards, new ShardOrigin(ports.OriginPrefix, key).ToString()),
-            new ShardPorts(ports.Store, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = copied.FirstSet }, options,
+            new ShardPorts(ports.Acceptors, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = copied.FirstSet }, options,
             logs.CreateLogger<Shard>());
         _ = shard.RunAsync(CancellationToken.None);
         return shard;

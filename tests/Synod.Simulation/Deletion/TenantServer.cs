@@ -29,7 +29,7 @@ internal sealed class TenantServer
             FindRetired = number => votes[number - 1],
             FindAlarms = run.KeepsAlarms ? number => votes[number - 1].OpenAlarms(_ => { }) : null,
         };
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             store, new SimShardIndex(run.World, index, Process, () => run.Faults, (_, _) => { }), run.Keys, new SimEntropy(_random.Fork()),
             Process.Time, SimSource.Origin);
         var options = new ShardOptions

@@ -230,7 +230,7 @@ public sealed class Deployment : IDisposable
         return Topology.AreSilos ? NewSilo(process, ports) : NewServer(process, ports);
     }
 
-    private LocalPorts PortsOf(SimProcess process) => new(
+    private HostPorts PortsOf(SimProcess process) => new(
         AcceptorsOf(process),
         new SimShardIndex(
             _world, IndexFor(process), process, () => Faults,
@@ -255,7 +255,7 @@ public sealed class Deployment : IDisposable
         }
     }
 
-    private LocalLedgers NewServer(SimProcess process, LocalPorts ports)
+    private LocalLedgers NewServer(SimProcess process, HostPorts ports)
     {
         var ledgers = new LocalLedgers(ports, Heap.Bind(Topology.Options), new SimLogs(_world, process));
 
@@ -282,15 +282,16 @@ public sealed class Deployment : IDisposable
         return ledgers;
     }
 
-    private SimSilo NewSilo(SimProcess process, LocalPorts ports)
+    private SimSilo NewSilo(SimProcess process, HostPorts ports)
     {
         var others = _servers.Where(server => server.Name != process.Name).ToArray();
         var stores = _disks.Select(disk => NewStore(process, disk)).ToArray();
         var groups = new Dictionary<ShardKey, BlockGroups>();
         var silo = new SimSilo(
             ports,
-            new AcceptorView(ports.Store, OpenTelling),
-            new AcceptorView(ports.Store, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
+            new AcceptorView(ports.Acceptors, OpenTelling),
+            new AcceptorView(
+                ports.Acceptors, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
             Heap.Bind(Topology.Options), new SimLogs(_world, process),
             shard => DistantShard.Of(shard, _world, process, this),
             new DistantRegister(_world, Network, process, FindLeaderOfShardZero));
@@ -304,9 +305,9 @@ public sealed class Deployment : IDisposable
 
         // Only the first acceptor that is not lost announces blocks to the other silos.
         IAcceptor? OpenTelling(int number, ShardKey shard) =>
-            number == ports.Store.Plan.All.FirstOrDefault(place => ports.Store.Open(place.Number, shard) is not null)?.Number
-                ? new FeedingAcceptor(ports.Store.Open(number, shard)!, (height, block) => Hold(shard, height, block))
-                : ports.Store.Open(number, shard);
+            number == ports.Acceptors.Plan.All.FirstOrDefault(place => ports.Acceptors.Open(place.Number, shard) is not null)?.Number
+                ? new FeedingAcceptor(ports.Acceptors.Open(number, shard)!, (height, block) => Hold(shard, height, block))
+                : ports.Acceptors.Open(number, shard);
 
         // Every second start of a silo pushes groups. They are short, since a silo follows only for seconds.
         void Hold(ShardKey shard, ulong height, ReadOnlyMemory<byte> block)

@@ -18,7 +18,7 @@ namespace Synod.Simulation;
 /// <param name="register">The register of ids, as its front sees it.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "A simulated process only crashes.")]
 internal sealed class SimSilo(
-    LocalPorts ports, IStoreAcceptors voters, IStoreAcceptors votes, ShardOptions options, ILoggerFactory logs,
+    HostPorts ports, IStoreAcceptors voters, IStoreAcceptors votes, ShardOptions options, ILoggerFactory logs,
     Func<Shard, IShard> reach, IIdRegister register) : LedgerService, ISiloCluster, IShardActivation
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(200);
@@ -62,8 +62,7 @@ internal sealed class SimSilo(
         new(new LedgerInfo(LedgerName.Directory, 1, default), [Directory], options, ports.Time);
 
     private SiloShards Shards => field ??= new SiloShards(
-        this, new SiloPorts(ports.Store, new ShardPorts(votes, ports.Index, ports.Signer, ports.Entropy, ports.Time), ports.Time), options,
-        new BackgroundTasks(logs.CreateLogger<SiloShards>()), logs);
+        this, new HostParts(ports with { Mending = null }, options, logs, new HostRole()), new StandbySettings(votes));
 
     /// <summary>Follows all shards for so long, then leads them.</summary>
     /// <param name="follows">How long.</param>
@@ -71,7 +70,8 @@ internal sealed class SimSilo(
     public async Task StartAsync(TimeSpan follows, Func<TimeSpan, Task> pass)
     {
         _ = KeepAcceptorsAsync(
-            ports.Store, null, copiesKeyLog: false, options, ports.Entropy, ports.Time, logs.CreateLogger<Shard>(), CancellationToken.None);
+            ports.Acceptors, null, copiesKeyLog: false, options, ports.Entropy, ports.Time, logs.CreateLogger<Shard>(),
+            CancellationToken.None);
         Shards.Watch();
         for (var start = ports.Time.GetTimestamp(); ports.Time.GetElapsedTime(start) < follows;)
         {

@@ -73,7 +73,7 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
             return this;
         }
 
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [StoredAcceptor.Over(votes)], _index, Keys, entropy, process.Time, _timeline.PrefixOf(SimSource.Origin));
         var ledgers = new LocalLedgers(ports with { Followers = this }, options, logs);
         Ledgers = ledgers;

@@ -76,7 +76,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
         var process = Process = new SimProcess(world, name, ++_starts) { PausedUntil = world.Now + time };
         var votes = new SimSlotStore(world, _disk, process, () => FaultMix.None, (_, _, _, _) => { });
         var ledgers = new LocalLedgers(
-            new LocalPorts(
+            new HostPorts(
                 [StoredAcceptor.Over(votes)], new MemoryShardIndex(), signer, new SimEntropy(_random.Fork()), process.Time, Origin),
             Options, new SimLogs(world, process));
         _ledgers = ledgers;

@@ -29,15 +29,15 @@ internal sealed partial class ClusterSilo : LedgerService
         };
         var index = new SimShardIndex(run.World, disk.Index, process, () => run.Faults, (_, _) => { });
         var (entropy, time) = (new SimEntropy(_random.Fork()), process.Time);
-        _ports = new ShardPorts(new AcceptorView(Store, OpenFeeding), index, run.Signer, entropy, time);
-        var readers = new AcceptorView(Store, (n, key) => new VoteReader(key, votes[n - 1]));
-        var ports = new SiloPorts(Store, new ShardPorts(readers, index, run.Signer, entropy, time) { Clock = _ports.Clock }, time)
+        var ports = new HostPorts(Store, index, run.Signer, entropy, time, "")
         {
             Mending = MendingPorts.Of(Store, disk, entropy, time) with { ChecksRecords = false },
-            FailoverAfter = FailoverRule.MinTimeout * ClusterView.Tick,
         };
-        _background = new BackgroundTasks(Logs);
-        Shards = new SiloShards(View, ports, run.Options, _background, Logs);
+        var parts = new HostParts(ports, run.Options, Logs, new HostRole());
+        _ports = new ShardPorts(new AcceptorView(Store, OpenFeeding), index, run.Signer, entropy, time) { Clock = parts.Clock };
+        _background = parts.Background;
+        var readers = new AcceptorView(Store, (n, key) => new VoteReader(key, votes[n - 1]));
+        Shards = new SiloShards(View, parts, new StandbySettings(readers) { FailoverAfter = FailoverRule.MinTimeout * ClusterView.Tick });
         Directory = new RoutedShard(this, ShardKey.Directory, run.Options);
         Clients = new TenantClients(this, process, run.Alarms, run.Chains);
         Access = new AccessControl(entropy, time);

@@ -23,7 +23,7 @@ internal sealed class SleepingServer
             FindRetired = number => votes[number - 1],
             FindAlarms = number => alarms[number - 1],
         };
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             store, new SimShardIndex(run.World, index, Process, () => run.Faults, (_, _) => { }), run.Keys, new SimEntropy(random.Fork()),
             Process.Time, SimSource.Origin);
         Ledgers = new LocalLedgers(ports, options, new SimLogs(run.World, Process));

@@ -56,7 +56,7 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
         Process?.Crash();
         Process = new SimProcess(world, name, ++_starts);
         var votes = new SimSlotStore(world, Disk, Process, () => FaultMix.None, (_, _, _, _) => { });
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [StoredAcceptor.Over(votes)], new MemoryShardIndex(), _keys, new SimEntropy(_random.Fork()), Time,
             Timeline.PrefixOf(SimSource.Origin));
         Ledgers = new LocalLedgers(ports with { Witnesses = this }, new ShardOptions(), new SimLogs(world, Process));

@@ -45,12 +45,12 @@ internal sealed class Disks(int acceptors = 3) : ClusterStore
 
     public override IEnumerable<string> Violations => Votes.SelectMany(votes => votes.Violations);
 
-    public override ClusterPorts NewPorts() => new(
+    public override ClusterPorts NewPorts() => new(new HostPorts(
         StoreAcceptors.Fixed(Votes), new FaultyShardIndex(), Signer, new SeededEntropy(Random.Shared.Next()), new WrongClock(ClockError),
-        "test.example")
+        "test.example"))
     {
         Store = "test",
-        SlotStorages = Votes.Index().ToDictionary(one => one.Index + 1, global::Orleans.Storage.IGrainStorage (one) => one.Item),
+        CreateSlotStorage = number => Votes[number - 1],
         Warnings = () => Warnings,
     };
 
@@ -86,7 +86,7 @@ internal sealed class MachineDisks(Scratch scratch, NodeStore[] machines) : Clus
     {
         var machine = machines[Interlocked.Increment(ref _silos) % machines.Length];
         var entropy = new SeededEntropy(Random.Shared.Next());
-        return new(machine.Acceptors, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example")
+        return new(new HostPorts(machine.Acceptors, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example"))
         {
             Store = machine.Id,
             Format = machine,

@@ -20,7 +20,7 @@ internal sealed class RealLedgers : IAsyncDisposable
         _path = path;
         _store = SqliteStoreDirectory.OpenOrCreate(path, 1, "test.example", TimeProvider.System);
         _ledgers = new LocalLedgers(
-            new LocalPorts(
+            new HostPorts(
                 [.. _store.Acceptors.Select(a => new Func<Ledger.ShardKey, IAcceptor>(shard => new StoredAcceptor(shard, a.Store!)))],
                 _store.Index, _store.Signer, new CryptographicEntropy(), TimeProvider.System, _store.Origin)
             {

@@ -27,7 +27,7 @@ internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
 
     public WatchedLedgers()
     {
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new Sevens(),
             new FakeTimeProvider(Epoch.AddMicroseconds(1)), _store.Origin);
         _ledgers = new LocalLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);

@@ -37,7 +37,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var clock = Simulated.IsRunning ? _time : TimeProvider.System;
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, _store.Signer, new SeededEntropy(1), clock, _store.Origin);
         _ledgers = new LocalLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);
         _shared = new SharedLedgers(_ledgers, _store.Signer) { Time = clock };

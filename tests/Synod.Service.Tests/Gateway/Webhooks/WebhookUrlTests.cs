@@ -152,7 +152,7 @@ public sealed class WebhookUrlTests : IDisposable
 
     private async Task<LocalLedgers> StartAsync(ICheckpointSigner signer, string origin, int? maxFormat = null)
     {
-        var ports = new LocalPorts(
+        var ports = new HostPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, signer, new SeededEntropy(++_starts), TimeProvider.System,
             origin)
         {

@@ -157,7 +157,7 @@ public sealed partial class MetricNamesTests : IDisposable
             new ServerOptions(_data, "http://127.0.0.1:0") { SleepAfter = TimeSpan.FromHours(1) }, TextWriter.Null, default);
         await using var copy = await FollowerDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
         using var ofCopy = new CopyGauges(
-            new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLogger.Instance));
+            new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLoggerFactory.Instance));
         var note = new BackupNoteFile(_data);
         await note.WriteAsync(new Timestamp(1), default);
         using var backedUp = new StoreMonitor(() => [], note, new WarningThresholds(), TimeProvider.System, NullLogger.Instance);

@@ -61,7 +61,7 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
 
         _files = new MemberFiles(data, this);
         Ledgers = new LocalLedgers(
-            new LocalPorts(
+            new HostPorts(
                 [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, consortium.Entropy, this, Store.Origin)
             {
                 Memberships = isMember ? _files : null,

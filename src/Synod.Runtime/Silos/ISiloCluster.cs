@@ -1,31 +1,5 @@
 namespace Synod.Runtime;
 
-/// <summary>The stores and clocks of <see cref="SiloShards"/>.</summary>
-/// <param name="Acceptors">The store's acceptors.</param>
-/// <param name="Standby">The ports that all standbys use. A standby only reads from their acceptors.</param>
-/// <param name="SiloTime">The clock for timeouts between silos. It runs even when a user's test has stopped the ledgers' clock.</param>
-internal sealed record SiloPorts(IStoreAcceptors Acceptors, ShardPorts Standby, TimeProvider SiloTime)
-{
-    /// <summary>
-    /// Reads and raises the store format, which says which versions can open the store; null for a store that declares no format.
-    /// </summary>
-    public IStoreFormat? Format { get; init; }
-
-    /// <summary>The dependencies that the repair of damaged or missing votes needs; null for a store that is not repaired.</summary>
-    public MendingPorts? Mending { get; init; }
-
-    /// <summary>The failover timeout: a silo that responds to no heartbeat for this long is demoted.</summary>
-    public TimeSpan FailoverAfter { get; init; } = FailoverLimit.Default;
-
-    /// <summary>
-    /// How many chains are replayed at once. A replay is CPU-bound, so running more than one for each processor would only delay them all.
-    /// </summary>
-    public int ReplaysAtOnce { get; init; } = 1;
-
-    /// <summary>True if the silo reports gauges.</summary>
-    public bool HasGauges { get; init; }
-}
-
 /// <summary>The cluster as one silo sees it. Orleans provides it, and so does the simulator.</summary>
 internal interface ISiloCluster
 {

@@ -1,10 +1,9 @@
-using Synod.Orleans;
 using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 
 /// <summary>Votes on the disks of several nodes, and an index on this one's.</summary>
-internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteShardIndex index, Action<string> onWait) : SiloStore
+internal sealed class IndexedNode(NodeStore machines, Storage.Sqlite.SqliteShardIndex index, Action<string> onWait) : Store
 {
     public NodeStore Machines => machines;
 
@@ -33,14 +32,14 @@ internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteSha
     protected override IEnumerable<string> AcceptorDirectories => [machines.Root];
 
     /// <inheritdoc cref="NodeStore.OpenAsync"/>
-    public static async Task<NodeSiloStore> OpenAsync(
+    public static async Task<IndexedNode> OpenAsync(
         NodeLocation location, Action<NodeWait> waiting, Action<string> onWait, CancellationToken cancellationToken)
     {
         var retries = new StartRetries(why => waiting(new NodeWait("The node has no API keys yet.", why))) { AssumesOutage = true };
         var machines = await NodeStore.OpenAsync(location, waiting, cancellationToken, retries.RunAsync);
         try
         {
-            return new NodeSiloStore(machines, machines.OpenIndex(), onWait) { IsNew = machines.IsNew };
+            return new IndexedNode(machines, machines.OpenIndex(), onWait) { IsNew = machines.IsNew };
         }
         catch
         {
@@ -51,8 +50,6 @@ internal sealed class NodeSiloStore(NodeStore machines, Storage.Sqlite.SqliteSha
 
     public override Task RunStartStepAsync(Func<Task> run, CancellationToken cancellationToken) =>
         new StartRetries(onWait) { AssumesOutage = true }.RunAsync(run, cancellationToken);
-
-    public override void ListenToVotes(VoteListener listener) => machines.ListenToVotes(listener);
 
     public override async ValueTask DisposeAsync()
     {

@@ -1,11 +1,10 @@
-using Orleans.Storage;
-using Synod.Grains;
+using Synod.Hosting;
 using Synod.Storage.Memory;
 
 namespace Synod.Orleans.Testing;
 
 /// <summary>One silo's view of a store in memory. The votes and keys outlive the silo, and its index ends with it.</summary>
-internal sealed class MemorySiloStore(MemoryStore shared, bool slotGrains) : SiloStore
+internal sealed class MemoryStoreView(MemoryStore shared) : Store
 {
     public override string Id => shared.Id;
 
@@ -18,10 +17,6 @@ internal sealed class MemorySiloStore(MemoryStore shared, bool slotGrains) : Sil
     public override ICheckpointSigner Signer => shared.Signer;
 
     public override IAccessStore Keys => shared.Keys;
-
-    public override IReadOnlyDictionary<int, IGrainStorage> CreateSlotStorages(IServiceProvider services) => slotGrains
-        ? shared.Acceptors.Index().ToDictionary(one => one.Index + 1, IGrainStorage (one) => new VotesAsGrainStorage(one.Item))
-        : [];
 
     public override ValueTask DisposeAsync() => default;
 }
