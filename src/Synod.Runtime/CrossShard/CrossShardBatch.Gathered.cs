@@ -62,12 +62,12 @@ internal sealed partial class CrossShardBatch
     /// Computes the next step of each unfinished payment, and returns the rows that stay in the batch for that step. The other payments are
     /// answered, or continue individually.
     /// </summary>
-    private int[] Advance(PaymentGroup group, IEnumerable<int> rows, Func<Row, Step> next)
+    private int[] Advance(PaymentGroup group, IEnumerable<int> rows, Func<int, Step> next)
     {
         var together = new List<int>();
         foreach (var row in rows.Where(row => !group.HasEnded(_rows[row].Number)))
         {
-            _rows[row].Next = next(_rows[row]);
+            _rows[row].Next = next(row);
             if (_rows[row].Next is Step.Prepare or Step.Decide)
             {
                 together.Add(row);
@@ -90,7 +90,7 @@ internal sealed partial class CrossShardBatch
         var number = _rows[row].Number;
         _ = group.RunAsync([number], async () =>
         {
-            if (_rows[row].Next == Step.Alone)
+            if (_rows[row].Next is Step.Alone or Step.Abort)
             {
                 await RunAloneAsync([row], group.Validity);
             }

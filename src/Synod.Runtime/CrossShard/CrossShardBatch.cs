@@ -6,14 +6,15 @@ namespace Synod.Runtime;
 /// </summary>
 /// <remarks>
 /// Only transactions that post immediately and use one asset are batched, in one <see cref="StepBatch"/> for each shard and step. Every
-/// other transaction runs individually, as a <see cref="CrossShardTransaction"/>. So does a batched transaction after any refusal. That is
-/// safe because steps are idempotent: a shard that is asked again to prepare its part finds the part already prepared.
+/// other transaction runs individually, as a <see cref="CrossShardTransaction"/>. So does a batched transaction that competes with other
+/// requests. That is safe because steps are idempotent: a shard that is asked again to prepare its part finds the part already prepared.
 /// </remarks>
 internal sealed partial class CrossShardBatch
 {
     private readonly CrossShardLedger _ledger;
     private readonly RoutedBatch _batch;
     private readonly CommandResults _results;
+    private readonly TaskCompletionSource _firstRound = new();
 
     // No lock is needed: the shards' responses are handled concurrently, but each response changes different rows or legs.
     private readonly Row[] _rows;
@@ -45,7 +46,8 @@ internal sealed partial class CrossShardBatch
                 legs.Add(new Leg { Row = row, Shard = shard });
             }
 
-            _rows[row] = new Row { Number = number, Home = home, Legs = first..legs.Count, Next = isPosting ? Step.Prepare : Step.Alone };
+            var next = isPosting ? Step.Prepare : Step.Alone;
+            _rows[row] = new Row { Number = number, Home = home, RefusedBy = home, Legs = first..legs.Count, Next = next };
         }
 
         _legs = [.. legs];
@@ -56,9 +58,12 @@ internal sealed partial class CrossShardBatch
 
     private enum Step : byte
     {
+        Check,
         Prepare,
         Decide,
         Commit,
+        Abort,
+        Refuse,
         Alone,
         None,
     }
@@ -66,19 +71,19 @@ internal sealed partial class CrossShardBatch
     /// <summary>Completes when all shards have reported the accounts' assets and the transactions' last aborted attempts.</summary>
     public Task Facts { get; }
 
+    /// <summary>True to prepare only the transactions that pass a check, because they were all refused before.</summary>
+    public bool ChecksFirst { get; init; }
+
+    /// <summary>Completes when each batched transaction has had one attempt, and the legs of the refused ones are released.</summary>
+    public Task FirstRound => _firstRound.Task;
+
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
     /// <param name="validity">Carries the id register's fencing number (term) under which the transaction ids were reserved.</param>
     public async Task RunAsync(Validity validity)
     {
         try
         {
-            await Facts;
-            Advance(Step.Prepare, AfterFacts);
-            await RunStepAsync(LegsByShard(Step.Prepare), PrepareAsync);
-            Advance(Step.Prepare, AfterVotes);
-            await RunStepAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
-            _ledger.InBackground(() => RunStepAsync(LegsByShard(Step.Commit), CommitAsync));
-            await RunAloneAsync([.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == Step.Alone)], validity);
+            await RunRoundsAsync(validity);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
@@ -87,6 +92,47 @@ internal sealed partial class CrossShardBatch
             var failed = new Answer(ServiceAnswer.NotExecuted(e));
             Array.ForEach(_rows, row => _results.TryAnswer(row.Number, failed));
         }
+    }
+
+    private async Task RunRoundsAsync(Validity validity)
+    {
+        var patience = _ledger.NewContention();
+        var alone = new List<Task>();
+        try
+        {
+            await Facts;
+            Advance(Step.Prepare, AfterFacts);
+            do
+            {
+                await CheckAsync(validity, patience);
+                await AttemptAsync(validity);
+
+                // These start at once, since they may have legs that the next check waits for.
+                alone.Add(RunAloneAsync(RowsAt(Step.Alone), validity));
+                Advance(Step.Alone, _ => Step.None);
+                _firstRound.TrySetResult();
+            }
+            while (Array.Exists(_rows, row => row.Next == Step.Check));
+
+            await RunStepAsync(RowsByHome(Step.Refuse), (home, rows) => AnswerDecidedOrRefusedAsync(home, rows, RefusalOf, validity));
+        }
+        finally
+        {
+            _firstRound.TrySetResult();
+            await Task.WhenAll(alone);
+        }
+
+        Refusal? RefusalOf(int row) => _rows[row].Refusal;
+    }
+
+    private async Task AttemptAsync(Validity validity)
+    {
+        await RunStepAsync(LegsByShard(Step.Prepare), PrepareAsync);
+        Advance(Step.Prepare, AfterVotes);
+        await RunStepAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
+        _ledger.InBackground(() => RunStepAsync(LegsByShard(Step.Commit), CommitAsync));
+        Advance(Step.Commit, _ => Step.None);
+        await AbortRefusedAsync(validity);
     }
 
     private async Task FindFactsAsync(IShard shard, int[] rows, int[] legs)
@@ -110,16 +156,18 @@ internal sealed partial class CrossShardBatch
     }
 
     // A transaction leaves the batch if its id is already known, since its coordinator shard can answer the retry alone. It also leaves if
-    // an account seems to be missing or the assets differ. The individual run confirms that, and finds the right refusal.
-    private Step AfterFacts(Row row)
+    // an account seems to be missing or the assets differ. RunAloneAsync confirms that, and finds the right refusal.
+    private Step AfterFacts(int index)
     {
+        ref readonly var row = ref _rows[index];
         var fits = row.Asset != default && !_batch.IsKnown(row.Number);
         foreach (ref readonly var leg in _legs.AsSpan(row.Legs))
         {
             fits &= leg.Asset == row.Asset;
         }
 
-        return fits ? Step.Prepare : Step.Alone;
+        var first = ChecksFirst ? Step.Check : Step.Prepare;
+        return fits ? first : Step.Alone;
     }
 
     private async Task PrepareAsync(IShard participant, int[] legs)
@@ -132,21 +180,21 @@ internal sealed partial class CrossShardBatch
         }
     }
 
-    private Step AfterVotes(Row row)
+    private Step AfterVotes(int row)
     {
         var next = Step.Decide;
-        foreach (ref readonly var leg in _legs.AsSpan(row.Legs))
+        foreach (ref readonly var leg in _legs.AsSpan(_rows[row].Legs))
         {
             if (leg.Vote.From is CommandResult.Failed failed)
             {
                 // The coordinator shard is never asked to decide, so the transaction has no effect. Any part (leg) that another shard has
                 // prepared is reused by a retry, or released by HoldExpiry.
-                return End(row, new Answer(ServiceAnswer.NotExecuted(failed.Why)));
+                return End(_rows[row], new Answer(ServiceAnswer.NotExecuted(failed.Why)));
             }
 
-            if (leg.Vote.From is CommandResult.Refused)
+            if (leg.Vote.From is CommandResult.Refused refused && next == Step.Decide)
             {
-                next = Step.Alone;
+                next = Reject(row, leg.Shard, refused.Why);
             }
         }
 
@@ -164,7 +212,7 @@ internal sealed partial class CrossShardBatch
         {
             ref var row = ref _rows[rows[i]];
             var answer = CommandResults.AnswerOf(answers, i);
-            row.Next = answer.From is CommandResult.Refused ? Step.Alone : End(row, answer);
+            row.Next = answer.From is CommandResult.Refused refused ? Reject(rows[i], row.Home, refused.Why) : End(row, answer);
             if (CommandResults.IsNew(answers, i, out _))
             {
                 row.Next = Step.Commit;
@@ -172,14 +220,15 @@ internal sealed partial class CrossShardBatch
             else if (answer.From is CommandResult.Done)
             {
                 // The transaction was decided earlier, so the decision may not refer to the parts (legs) that the shards have just
-                // prepared. Ask the coordinator shard whether to commit or release each of these legs.
-                var id = _batch.Transactions.IdOf(row.Number);
-                var legs = _legs[row.Legs];
-                _ledger.InBackground(
-                    () => Task.WhenAll(legs.Select(leg => _ledger.Resolver.ResolveAsync(_ledger.Shards[leg.Shard], id))));
+                // prepared.
+                ResolveInBackground(rows[i]);
             }
         }
     }
+
+    /// <summary>Asks the coordinator shard whether to commit or release each leg of a transaction.</summary>
+    private void ResolveInBackground(int row) => _ledger.InBackground(
+        () => Task.WhenAll(_legs[_rows[row].Legs].Select(leg => _ledger.Resolver.ResolveAsync(_ledger.Shards[leg.Shard], IdOf(row)))));
 
     private Task CommitAsync(IShard participant, int[] legs)
     {
@@ -189,41 +238,19 @@ internal sealed partial class CrossShardBatch
         return CrossShardLedger.CommitAsync(participant, steps);
     }
 
-    private async Task RunAloneAsync(int[] rows, Validity validity)
-    {
-        if (rows.Length == 0)
-        {
-            return;
-        }
-
-        var alone = Array.ConvertAll(rows, row => (Row: _rows[row], Command: _batch.Transactions[_rows[row].Number]));
-        var (lastAborts, assets) = await _ledger.PriorFactsAsync(
-            [.. alone.Select(one => (one.Command.Id, one.Row.Home, new TransferList(one.Command.Transfers)))], CancellationToken.None);
-        await Task.WhenAll(alone.Select(async one =>
-        {
-            // A transaction that leaves the batch to run individually keeps its attempt number. If that attempt was aborted meanwhile,
-            // another client may already have received a refusal, so a newer attempt must not start silently.
-            var (row, command) = one;
-            var before = new PriorFacts(_batch.IsKnown(row.Number), row.Attempt > 0 ? row.Attempt - 1 : lastAborts[command.Id], assets);
-            var transaction = new CrossShardTransaction(
-                _ledger, command, command.Id, _ledger.Shards[row.Home], new TransferList(command.Transfers), before, validity);
-            _results.TryAnswer(row.Number, new Answer(await transaction.RunAsync()));
-        }));
-    }
-
     private Step End(in Row row, in Answer answer)
     {
         _results.TryAnswer(row.Number, answer);
         return Step.None;
     }
 
-    private void Advance(Step from, Func<Row, Step> next)
+    private void Advance(Step from, Func<int, Step> next)
     {
-        foreach (ref var row in _rows.AsSpan())
+        for (var row = 0; row < _rows.Length; row++)
         {
-            if (row.Next == from)
+            if (_rows[row].Next == from)
             {
-                row.Next = next(row);
+                _rows[row].Next = next(row);
             }
         }
     }
@@ -232,6 +259,8 @@ internal sealed partial class CrossShardBatch
 
     private Task[] Start(int[][] byShard, Func<IShard, int[], Task> take) =>
         [.. byShard.Select((some, shard) => some.Length == 0 ? Task.CompletedTask : take(_ledger.Shards[shard], some))];
+
+    private int[] RowsAt(Step next) => [.. Enumerable.Range(0, _rows.Length).Where(row => _rows[row].Next == next)];
 
     private int[][] RowsByHome(Step next, int[]? among = null) =>
         ByShard(_rows.Length, row => IsAtStep(row, next, among) ? _rows[row].Home : -1);
@@ -260,6 +289,12 @@ internal sealed partial class CrossShardBatch
 
     private int[] NumbersOf(int[] rows) => Array.ConvertAll(rows, row => _rows[row].Number);
 
+    private TransactionId IdOf(int row) => _batch.Transactions.IdOf(_rows[row].Number);
+
+    private SubmitTransaction TransactionOf(int row) => _batch.Transactions[_rows[row].Number];
+
+    private IEnumerable<AccountId> AccountsOf(int row) => TransactionOf(row).Transfers.SelectMany(t => new[] { t.Debit, t.Credit });
+
     private TransactionBatch LegsOn(IShard shard, int[] rows) =>
         _batch.Transactions.LegsOn(NumbersOf(rows), _ledger.Layout, shard.Key.Number);
 
@@ -287,6 +322,16 @@ internal sealed partial class CrossShardBatch
         // The attempt number; 0 until the coordinator shard has reported the last aborted attempt.
         public int Attempt;
         public Asset Asset;
+
+        // The latest refusal, and the shard that the next check asks.
+        public Refusal? Refusal;
+        public int RefusedBy;
+
+        // True if an earlier round's attempt was refused.
+        public bool WasRefused;
+
+        // The entry with which this router has aborted the refused attempt; null if that failed, or another router came first.
+        public EntryReference? Abort;
     }
 
     /// <summary>One participant shard's part of a transaction. The legs of one transaction are sorted by shard number.</summary>
@@ -296,5 +341,8 @@ internal sealed partial class CrossShardBatch
         public int Shard;
         public Asset Asset;
         public Answer Vote;
+
+        // Valid once all participants have voted, and none has failed.
+        public readonly bool IsPrepared => Vote.From is not CommandResult.Refused;
     }
 }

@@ -87,6 +87,28 @@ internal sealed class CrossShardTransaction(
     }
 
     /// <summary>
+    /// Returns a request for a transaction's earlier result. It carries no votes (proofs that the participants have prepared), so it cannot
+    /// decide anything.
+    /// </summary>
+    public static DecideTransaction QueryFor(Command transaction) =>
+        new(transaction, new Agreement(int.MaxValue, new ValueList<Asset>([]), new ValueList<LegVote>([])));
+
+    /// <summary>Returns the earlier result in a response to <see cref="QueryFor"/>; null if the transaction has not been decided.</summary>
+    public static CommandResult? EarlierResultIn(CommandResult response) =>
+        response is CommandResult.Refused { Why.Code: RefusalCode.Undecided } ? null : response;
+
+    /// <summary>Returns a refusal if an account is missing from <paramref name="assets"/>, or a transfer mixes assets.</summary>
+    public static Refusal? RefusalOfAssets(IReadOnlyList<Transfer> transfers, IReadOnlyDictionary<AccountId, Asset> assets)
+    {
+        var missing = transfers.SelectMany(t => new[] { t.Debit, t.Credit }).Where(account => !assets.ContainsKey(account))
+            .Select(account => new Refusal(RefusalCode.AccountNotFound, $"There is no account '{account}'."));
+        var mixed = transfers.Where(t => assets[t.Debit] != assets[t.Credit]).Select(t => new Refusal(
+            RefusalCode.AssetMismatch,
+            $"The account '{t.Debit}' counts {assets[t.Debit]} and the account '{t.Credit}' counts {assets[t.Credit]}."));
+        return missing.FirstOrDefault() ?? mixed.FirstOrDefault();
+    }
+
+    /// <summary>
     /// Finds the accounts' assets, and returns a refusal if an account is missing or a transfer mixes assets. An account's asset never
     /// changes, so this can be checked before any shard prepares its part.
     /// </summary>
@@ -103,7 +125,7 @@ internal sealed class CrossShardTransaction(
                 await shard.ConfirmAsync(CancellationToken.None);
                 if ((await shard.AssetsAsync([account], CancellationToken.None))[0] is not { } opened)
                 {
-                    return new Refusal(RefusalCode.AccountNotFound, $"There is no account '{account}'.");
+                    return RefusalOfAssets(transfers, found);
                 }
 
                 asset = opened;
@@ -113,10 +135,7 @@ internal sealed class CrossShardTransaction(
         }
 
         _assets = [.. transfers.Select(t => found[t.Debit])];
-        return transfers.Where(t => found[t.Debit] != found[t.Credit]).Select(t => new Refusal(
-            RefusalCode.AssetMismatch,
-            $"The account '{t.Debit}' counts {found[t.Debit]} and the account '{t.Credit}' counts {found[t.Credit]}."))
-            .FirstOrDefault();
+        return RefusalOfAssets(transfers, found);
     }
 
     /// <summary>
@@ -322,7 +341,26 @@ internal sealed class CrossShardTransaction(
         }
 
         await _contention.WaitAsync(shard, why, CancellationToken.None);
-        return (true, null);
+        return DependsOnBalances ? (true, null) : await CheckAsync(shard, why);
+    }
+
+    /// <summary>
+    /// Previews the refused step until its result depends on no prepared leg, and ends the transaction if the refusal stands. Without this
+    /// check, transactions that lack funds would keep preparing legs that look like money on its way to each other.
+    /// </summary>
+    private async Task<(bool Again, CommandResult? Result)> CheckAsync(IShard shard, Refusal why)
+    {
+        var placeholders = new ValueList<LegVote>([.. _participants.Select(participant => new LegVote(participant, default))]);
+        Command step = shard == home
+            ? Decide(new Agreement(_attempt, new ValueList<Asset>(_assets), placeholders))
+            : Prepare(shard.Key.Number);
+        var preview = new ContendedCommands(ledger, shard, validity with { IsPreview = true }, _contention);
+        return (await preview.SubmitAsync([step]))[0] switch
+        {
+            CommandResult.Refused refused when refused.Why.Code == why.Code => (false, await RefuseAsync(refused.Why)),
+            CommandResult.Failed failed => (false, ServiceAnswer.NotExecuted(failed.Why)),
+            _ => (true, null),
+        };
     }
 
     /// <summary>
@@ -408,15 +446,7 @@ internal sealed class CrossShardTransaction(
     private async Task<CommandResult> RefuseAsync(Refusal why) => await EarlierResultAsync() ?? new CommandResult.Refused(why);
 
     /// <summary>Asks the coordinator shard for the transaction's earlier result; null if the transaction has not been decided.</summary>
-    private async Task<CommandResult?> EarlierResultAsync()
-    {
-        // This request carries no votes (proofs that the participants have prepared). It cannot decide anything, so the coordinator shard
-        // only reports an earlier decision.
-        var question = new DecideTransaction(
-            command, new Agreement(int.MaxValue, new ValueList<Asset>([]), new ValueList<LegVote>([])));
-        var result = await SubmitAsync(home, question);
-        return result is CommandResult.Refused { Why.Code: RefusalCode.Undecided } ? null : result;
-    }
+    private async Task<CommandResult?> EarlierResultAsync() => EarlierResultIn(await SubmitAsync(home, QueryFor(command)));
 
     /// <summary>
     /// Sends the decision to the participants, so that they commit their parts (legs). A participant that misses the decision later asks
@@ -458,6 +488,8 @@ internal sealed class CrossShardTransaction(
         }
     }
 
+    private bool DependsOnBalances => _formulas is not null || command is SubmitTransaction { Bounds: not null };
+
     private TransferList Estimated => _estimated ?? transfers;
 
     private PrepareTransaction Prepare(int shard) => new(
@@ -472,7 +504,7 @@ internal sealed class CrossShardTransaction(
         IsReversal = command is ReverseTransaction,
     };
 
-    private DecideTransaction Decide(Agreement agreement) => _formulas is null && command is not SubmitTransaction { Bounds: not null }
+    private DecideTransaction Decide(Agreement agreement) => !DependsOnBalances
         ? new DecideTransaction(command, agreement)
         : new DecideTransaction((SubmitTransaction)command with { Reserved = _contention.ReservedOn(home) }, agreement)
         {

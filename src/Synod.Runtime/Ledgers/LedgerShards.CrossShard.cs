@@ -125,36 +125,8 @@ public sealed partial class LedgerShards
     /// Retries a command that was refused while an account had prepared legs (amounts set aside for cross-shard transactions), until the
     /// result no longer depends on those legs or the timeout has passed.
     /// </summary>
-    private async Task<CommandResult> RetryAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
-    {
-        var contention = _across.NewContention();
-        CommandResult result = refused;
-        while (result is CommandResult.Refused { Why.MayPass: true } again)
-        {
-            if (contention.IsOver)
-            {
-                return Contention.GivenUp(again.Why);
-            }
-
-            var blockers = await contention.FindBlockersAsync(shard, again.Why, CancellationToken.None);
-            if (blockers is null && again.Why.Code == RefusalCode.Unsettled)
-            {
-                command = (SubmitTransaction)command with { Reserved = contention.ReservedOn(shard) };
-            }
-            else if (blockers is null)
-            {
-                return again;
-            }
-            else if (blockers.Count > 0)
-            {
-                await contention.WaitAsync(shard, again.Why, CancellationToken.None);
-            }
-
-            result = (await shard.SubmitAsync([command], validity, CancellationToken.None))[0];
-        }
-
-        return result;
-    }
+    private async Task<CommandResult> RetryAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused) =>
+        (await new ContendedCommands(_across, shard, validity, _across.NewContention()).RetryAsync([command], [refused]))[0];
 
     /// <summary>
     /// Retries a command whose id is in use by a prepared leg: the shard's part of a different, cross-shard transaction. That leg may still

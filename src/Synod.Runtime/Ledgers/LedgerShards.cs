@@ -78,48 +78,80 @@ public sealed partial class LedgerShards(
         }
     }
 
-    // Executes a batch in its columnar form. It falls back to routing each command separately if a transaction depends on balances,
-    // replaces a pending transaction, or has an id that conflicts with another shard's.
     private async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
+        var (results, overtaken) = await RunBatchAsync(transactions, checksFirst: false, cancellationToken);
+        return overtaken.Count > 0 ? await RunOvertakenAsync(transactions, [.. results], overtaken, start, cancellationToken) : results;
+    }
+
+    // Executes a batch in its columnar form. It falls back to routing each command separately if a transaction depends on balances,
+    // replaces a pending transaction, or has an id that conflicts with another shard's.
+    private async ValueTask<(IReadOnlyList<CommandResult> Results, IReadOnlyList<int> Overtaken)> RunBatchAsync(
+        TransactionBatch transactions, bool checksFirst, CancellationToken cancellationToken)
+    {
         var batch = RoutedBatch.TryRoute(transactions, info.Layout);
         var results = new CommandResults(transactions.Count);
-        var across = batch is { HasAcross: true } ? new CrossShardBatch(_across, batch, results) : null;
+        var across = batch is { HasAcross: true } ? new CrossShardBatch(_across, batch, results) { ChecksFirst = checksFirst } : null;
         if (batch is null || await _router.TryClaimAsync(batch, cancellationToken) is not { } ids)
         {
-            return await RouteAndSubmitAsync([.. transactions], cancellationToken);
+            Command[] commands = [.. transactions];
+            ThrowIfMalformed(commands);
+            return await RunAsync(commands, cancellationToken);
         }
 
         await RunAsync(batch, across, ids, results).WaitAsync(cancellationToken);
-        return batch.HasAcross && results.HasRefusals
-            && BatchOrder.FindOvertaken(transactions, results, batch.IsAcross) is { Count: > 0 } overtaken
-                ? await RunOvertakenAsync(transactions, [.. results], overtaken, start, cancellationToken)
-                : results;
+        return (results, batch.HasAcross && results.HasRefusals ? BatchOrder.FindOvertaken(transactions, results, batch.IsAcross) : []);
     }
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
     // up.
     private async Task RunAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
     {
+        var firstRound = across?.FirstRound ?? Task.CompletedTask;
         await Task.WhenAll(
         [
-            .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.Validity, results)),
+            .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.Validity, results, firstRound)),
             across?.RunAsync(ids.Validity) ?? Task.CompletedTask,
         ]);
         await ids.ReleaseAsync(results);
     }
 
-    private async Task SubmitToAsync(IShard shard, RoutedBatch batch, int[] numbers, Validity validity, CommandResults results)
+    private async Task SubmitToAsync(
+        IShard shard, RoutedBatch batch, int[] numbers, Validity validity, CommandResults results, Task firstRound)
     {
         var answers = await shard.SubmitAsync(batch.Transactions.Select(numbers), validity, CancellationToken.None);
+        var contended = new List<(int Number, CommandResult Refusal)>();
         for (var i = 0; i < numbers.Length; i++)
         {
             var answer = CommandResults.AnswerOf(answers, i);
-            results.TryAnswer(numbers[i], answer.From is CommandResult.Refused refused
-                ? new Answer(await ReconsiderAsync(shard, batch.Transactions[numbers[i]], validity, refused))
-                : answer);
+            if (answer.From is not CommandResult.Refused refused)
+            {
+                results.TryAnswer(numbers[i], answer);
+            }
+            else if (refused.Why.MayPass)
+            {
+                contended.Add((numbers[i], refused));
+            }
+            else
+            {
+                results.TryAnswer(numbers[i], new Answer(await ReconsiderAsync(shard, batch.Transactions[numbers[i]], validity, refused)));
+            }
+        }
+
+        if (contended is [])
+        {
+            return;
+        }
+
+        // The legs in the way are most likely the batch's own, which end together.
+        await firstRound;
+        var retried = await new ContendedCommands(_across, shard, validity, _across.NewContention()).RetryAsync(
+            [.. contended.Select(one => batch.Transactions[one.Number])], [.. contended.Select(one => one.Refusal)]);
+        foreach (var (one, result) in contended.Zip(retried))
+        {
+            results.TryAnswer(one.Number, new Answer(result));
         }
     }
 
@@ -145,8 +177,10 @@ public sealed partial class LedgerShards(
         {
             while (overtaken.Count > 0 && time.GetElapsedTime(start) < options.SubmitTimeout)
             {
-                var (again, still) = await RunAsync([.. overtaken.Select(i => commands[i])], cancellationToken);
-                for (var i = 0; i < again.Length; i++)
+                var (again, still) = commands is TransactionBatch batch
+                    ? await RunBatchAsync(batch.Select([.. overtaken]), checksFirst: true, cancellationToken)
+                    : await RunAsync([.. overtaken.Select(i => commands[i])], cancellationToken);
+                for (var i = 0; i < again.Count; i++)
                 {
                     results[overtaken[i]] = again[i];
                 }

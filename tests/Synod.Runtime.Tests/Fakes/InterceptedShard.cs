@@ -38,6 +38,9 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>How often it was asked to make sure that it has seen everything.</summary>
     public int Confirmations { get; private set; }
 
+    /// <summary>How many calls have brought commands, or asked for decisions.</summary>
+    public int Calls { get; private set; }
+
     public ShardKey Key => inner.Key;
 
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => inner.AcceptClockAsync(cancellationToken);
@@ -45,6 +48,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
+        Calls++;
         try
         {
             foreach (var command in commands)
@@ -80,6 +84,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     public async ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
+        Calls++;
         await BeforeDecisions();
         return await inner.DecisionsAsync(participant, holds, cancellationToken);
     }

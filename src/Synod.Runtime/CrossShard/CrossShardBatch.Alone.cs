@@ -1,0 +1,56 @@
+namespace Synod.Runtime;
+
+/// <content>
+/// Runs the transactions that leave the batch. Idempotent retries, and transactions with a missing account or mixed assets, are still
+/// answered together. Each of the others becomes a <see cref="CrossShardTransaction"/>.
+/// </content>
+internal sealed partial class CrossShardBatch
+{
+    private async Task RunAloneAsync(int[] rows, Validity validity)
+    {
+        if (rows is [])
+        {
+            return;
+        }
+
+        var (lastAborts, assets) = await FindConfirmedFactsAsync(rows);
+        await Task.WhenAll(rows
+            .GroupBy(row => (_rows[row].Home, IsAsked: _batch.IsKnown(_rows[row].Number) || RefusalOf(row) is not null))
+            .Select(group => RunAllAsync(_ledger.Shards[group.Key.Home], [.. group], group.Key.IsAsked)));
+
+        Refusal? RefusalOf(int row) => CrossShardTransaction.RefusalOfAssets(TransactionOf(row).Transfers, assets);
+
+        async Task RunAllAsync(IShard home, int[] own, bool isAsked)
+        {
+            var open = isAsked ? await AnswerDecidedOrRefusedAsync(home, own, RefusalOf, validity) : own;
+            await Task.WhenAll(open.Select(row => RunOneAsync(home, row)));
+        }
+
+        async Task RunOneAsync(IShard home, int row)
+        {
+            // A transaction that leaves the batch to run individually keeps its attempt number. If that attempt was aborted meanwhile,
+            // another client may already have received a refusal, so a newer attempt must not start silently.
+            var command = TransactionOf(row);
+            var before = new PriorFacts(IsKnown: false, _rows[row].Attempt > 0 ? _rows[row].Attempt - 1 : lastAborts[command.Id], assets);
+            var transaction = new CrossShardTransaction(
+                _ledger, command, command.Id, home, new TransferList(command.Transfers), before, validity);
+            _results.TryAnswer(_rows[row].Number, new Answer(await transaction.RunAsync()));
+        }
+    }
+
+    // A deposed leader may not know an account. So an account counts as missing only after its shard has confirmed its leadership.
+    private async Task<(Dictionary<TransactionId, int> LastAborts, Dictionary<AccountId, Asset> Assets)> FindConfirmedFactsAsync(int[] rows)
+    {
+        var transactions = Array.ConvertAll(rows, row => (IdOf(row), _rows[row].Home, new TransferList(TransactionOf(row).Transfers)));
+        var facts = await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
+        var missing = rows.SelectMany(AccountsOf).Where(account => !facts.Assets.ContainsKey(account));
+        int[] doubted = [.. missing.Select(account => _ledger.Layout.ShardOf(account)).Distinct()];
+        if (doubted is [])
+        {
+            return facts;
+        }
+
+        await Task.WhenAll(doubted.Select(shard => _ledger.Shards[shard].ConfirmAsync(CancellationToken.None).AsTask()));
+        return await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
+    }
+}
