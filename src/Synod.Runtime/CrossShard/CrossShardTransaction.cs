@@ -73,7 +73,7 @@ internal sealed class CrossShardTransaction(
             while (result is null)
             {
                 await EstimateAsync();
-                result = await PrepareAsync() ?? await DecideAsync();
+                result = await PrepareAsync() ?? await NoteFreezesAsync() ?? await DecideAsync();
             }
 
             return result;
@@ -233,6 +233,24 @@ internal sealed class CrossShardTransaction(
                 return result;
             }
         }
+    }
+
+    /// <summary>
+    /// For a posting that is scheduled past a freeze, tells the coordinator shard of the participants' frozen accounts, so that it holds
+    /// the posting back. That precedes the decision, since the posting may be due at once. Returns a result only if it fails.
+    /// </summary>
+    private async Task<CommandResult?> NoteFreezesAsync()
+    {
+        var isScheduledPastFreeze = command is SubmitTransaction { PastFreeze: true, Pending.PostAt: not null }
+            or ReverseTransaction { PastFreeze: true, Pending.PostAt: not null };
+        if (!isScheduledPastFreeze || validity.IsPreview || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
+        {
+            return null;
+        }
+
+        await AbortAsync();
+        return new CommandResult.Failed(new UnavailableException(
+            UnavailableReason.NoQuorum, $"Shard {home.Key.Number} did not record in time that an account is frozen. Try again."));
     }
 
     /// <summary>Asks the coordinator shard to decide. Returns null if this attempt was abandoned, and a new one must begin.</summary>

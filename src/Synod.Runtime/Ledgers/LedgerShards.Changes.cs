@@ -59,31 +59,10 @@ public sealed partial class LedgerShards
     private async Task<bool> TryNoteFreezeAsync(IShard own, ChangeAccount change, IReadOnlyList<Hold> pending)
     {
         // Any shard may have the note of an earlier freeze.
-        var homes = change.Status == AccountStatus.Frozen
-            ? pending.Select(hold => shards[hold.Home]).Distinct()
-            : shards.Where(shard => shard != own);
-        var name = FreezeNote.NameOf(change.Id);
-        return Array.TrueForAll(await Task.WhenAll(homes.Select(TryNoteAsync)), isNoted => isNoted);
-
-        // The account is read after the note, and both again after a write. So concurrent changes leave the note of the last one.
-        async Task<bool> TryNoteAsync(IShard home)
-        {
-            await home.ConfirmAsync(CancellationToken.None);
-            var note = (await home.SettingsAsync(CancellationToken.None)).FirstOrDefault(setting => setting.Name == name);
-            if (note is null && change.Status != AccountStatus.Frozen)
-            {
-                return true;
-            }
-
-            var text = FreezeNote.TextOf((await own.ReadAccountsAsync([change.Id], CancellationToken.None))[0].View!.Account);
-            if (note?.Value == text)
-            {
-                return true;
-            }
-
-            await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], CancellationToken.None);
-            return false;
-        }
+        var freezes = change.Status == AccountStatus.Frozen;
+        var homes = freezes ? pending.Select(hold => shards[hold.Home]).Distinct() : shards.Where(shard => shard != own);
+        var noted = await Task.WhenAll(homes.Select(home => FreezeNotes.TryUpdateAsync(change.Id, own, home, mayCreate: freezes)));
+        return Array.TrueForAll(noted, isNoted => isNoted);
     }
 
     /// <summary>

@@ -61,6 +61,28 @@ public class LegRuleTests
         Assert.Equal("7", await bank.BalanceAsync(On(2, 2)));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    [InlineData(1, 1)]
+    public async Task A_payment_scheduled_past_a_freeze_is_held_back_whichever_shard_decides_it(int coordinator, int minutes)
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        await ChangeAsync(bank, AccountStatus.Frozen);
+        var date = new PendingTerms { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(minutes)) };
+
+        var scheduled = Pay("fee", date, (On(coordinator, 0), Shop, 30), (Bob, Shop, 30)) with { PastFreeze = true };
+        Assert.Equal("new", Say(await bank.SubmitAsync(scheduled)));
+        bank.Time.Advance(TimeSpan.FromMinutes(2));
+        await bank.SubmitAsync(Pay("later", null, (On(coordinator, 0), On(coordinator, 2), 1)));
+
+        Assert.Equal(["0", "100"], await bank.BalancesAsync(Shop, Bob));
+        await ChangeAsync(bank, AccountStatus.Open);
+        Assert.Equal(["60", "70"], await bank.BalancesAsync(Shop, Bob));
+    }
+
     [Fact]
     public async Task A_refund_through_a_limited_account_does_not_count()
     {
