@@ -118,6 +118,11 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
         return corrections;
     }
 
+    /// <summary>The sums of an account's corrections: see <see cref="IShardIndex.SumCorrectionsByDateAsync"/>.</summary>
+    /// <exception cref="CorruptRecordException">A file is damaged.</exception>
+    public PastCorrections[] SumCorrectionsByDate(int place, IReadOnlyList<DatedPlace> dates, ulong size) =>
+        Array.ConvertAll(Read(() => Past.SumByDate(place, dates, size)), sum => new PastCorrections(sum.Debits, sum.Credits, []));
+
     /// <summary>The end of a page with a given first entry and number of lines: see <see cref="LineSearch.EndOfPage"/>.</summary>
     public ulong EndOfPage(int place, ulong from, int lines) => Read(() => Lines.EndOfPage(place, from, lines));
 

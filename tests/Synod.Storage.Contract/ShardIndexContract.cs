@@ -129,6 +129,49 @@ public abstract class ShardIndexContract : StoreContract<IShardIndex>
     }
 
     [Fact]
+    public async Task Reads_of_many_statements_or_dates_agree_with_single_reads()
+    {
+        const int Blocks = 12;
+        const int Entries = 50;
+        var index = await OpenAsync();
+        var random = new Random(1);
+        AccountRef[] accounts = [Sample.Ref("cash"), Sample.Ref("sales")];
+        for (var height = 1UL; height <= Blocks; height++)
+        {
+            ulong[] entries = [.. Enumerable.Range(0, Entries).Select(i => ((height - 1) * Entries) + (ulong)i)];
+            var block = Sample.Empty(height, Entries) with
+            {
+                Lines = [.. entries.Select(entry => Sample.Line(accounts[random.Next(2)].Id.Value, entry, entry, 0))],
+                Corrections = [.. entries.Select(entry => new Correction(
+                    accounts[random.Next(2)].Place, new(new(random.Next(200)), entry), entry % 5 == 0, new Amount(entry), new Amount(1)))],
+            };
+            await index.AppendAsync(Shard, block, default);
+            if (height % 5 == 0)
+            {
+                await index.SaveSnapshotAsync(Shard, height, stream => stream.WriteByte(1), default);
+            }
+        }
+
+        var queries = Enumerable.Range(0, 70).Select(i => new StatementQuery(accounts[i % 2], (ulong)(9 * i), 1 + (i % 3))).ToArray();
+        var pages = await index.StatementsAsync(Shard, queries, default);
+        foreach (var (i, query) in queries.Index())
+        {
+            Assert.Equal(await index.StatementAsync(Shard, query.Account, query.Before, query.Limit, default), pages[i]);
+        }
+
+        DatedPlace[] dates = [.. Enumerable.Range(0, 190).Select(time => new DatedPlace(new(time), (ulong)random.Next(Blocks * Entries)))];
+        foreach (var size in new ulong[] { 120, Blocks * Entries })
+        {
+            var sums = await index.SumCorrectionsByDateAsync(Shard, accounts[1], dates, size, default);
+            foreach (var (i, date) in dates.Index())
+            {
+                var single = await index.CorrectionsAsync(Shard, accounts[1], date, size, limit: 0, default);
+                Assert.Equal((single.Debits, single.Credits), (sums[i].Debits, sums[i].Credits));
+            }
+        }
+    }
+
+    [Fact]
     public async Task A_gap_is_refused_and_changes_nothing()
     {
         var index = await OpenAsync();

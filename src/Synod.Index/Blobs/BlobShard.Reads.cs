@@ -11,6 +11,9 @@ internal sealed partial class BlobShard
     // The totals of more accounts than these are found by a scan.
     private const int FewAccounts = 32;
 
+    // This many statements are read side by side.
+    private const int StatementsAtOnce = 32;
+
     private int _waits;
     private long _waitedAt = long.MinValue;
 
@@ -93,6 +96,20 @@ internal sealed partial class BlobShard
         return await ReadAsync(() => Read(() => walk.Continue(Lines.Files)), cancellationToken, resumes: true);
     }
 
+    /// <inheritdoc cref="IShardIndex.StatementsAsync"/>
+    public async Task<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken)
+    {
+        var pages = new List<IReadOnlyList<StatementLine>>(queries.Count);
+        foreach (var some in queries.Chunk(StatementsAtOnce))
+        {
+            pages.AddRange(await Task.WhenAll(
+                some.Select(query => StatementAsync(query.Account.Place, query.Before, query.Limit, cancellationToken))));
+        }
+
+        return pages;
+    }
+
     /// <inheritdoc cref="IShardIndex.TotalsAsync"/>
     public async Task<IReadOnlyList<Totals>> TotalsAsync(
         IReadOnlyList<AccountRef> accounts, ulong before, CancellationToken cancellationToken)
@@ -122,14 +139,29 @@ internal sealed partial class BlobShard
         var sums = new List<PastCorrections>(accounts.Count);
         foreach (var some in accounts.Chunk(8 * KeysAtOnce))
         {
-            sums.AddRange(await CorrectionsAsync(() => SumCorrections(some, before, size), some, before, cancellationToken));
+            var ends = Array.ConvertAll(some, account => CorrectionRecord.At(account.Place, before));
+            sums.AddRange(await CorrectionsAsync(() => SumCorrections(some, before, size), ends, cancellationToken));
         }
 
         return sums;
     }
 
-    /// <summary>Runs a read of some accounts' corrections. After a miss, it searches all runs side by side.</summary>
-    public Task<T> CorrectionsAsync<T>(Func<T> read, AccountRef[] accounts, DatedPlace before, CancellationToken cancellationToken) =>
+    /// <inheritdoc cref="IShardIndex.SumCorrectionsByDateAsync"/>
+    public async Task<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        int place, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken)
+    {
+        var sums = new List<PastCorrections>(dates.Count);
+        foreach (var some in dates.Chunk(KeysAtOnce))
+        {
+            var ends = Array.ConvertAll(some, before => CorrectionRecord.At(place, before));
+            sums.AddRange(await CorrectionsAsync(() => SumCorrectionsByDate(place, some, size), ends, cancellationToken));
+        }
+
+        return sums;
+    }
+
+    /// <summary>Runs a read of the corrections before some search keys. After a miss, it searches all runs side by side.</summary>
+    public Task<T> CorrectionsAsync<T>(Func<T> read, CorrectionRecord[] ends, CancellationToken cancellationToken) =>
         ReadAsync(
             () =>
             {
@@ -138,8 +170,8 @@ internal sealed partial class BlobShard
                 if (!misses.Try(() => answer = read()))
                 {
                     // Neighbours share their pages, so a sample finds nearly all of them.
-                    var ends = accounts.Chunk(1 + (accounts.Length / 32)).Select(some => CorrectionRecord.At(some[0].Place, before));
-                    Read(() => Past.Published.SelectMany(_ => ends, (run, end) => misses.Try(() => run.LastBefore(end))).ToArray());
+                    var sample = ends.Chunk(1 + (ends.Length / 32)).Select(some => some[0]);
+                    Read(() => Past.Published.SelectMany(_ => sample, (run, end) => misses.Try(() => run.LastBefore(end))).ToArray());
                 }
 
                 misses.ThrowIfAny();

@@ -172,16 +172,27 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        ShardKey shard, IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken) =>
+        RunAsync(shard, held => held.StatementsAsync(queries, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
     public ValueTask<PastCorrections> CorrectionsAsync(
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken) => RunAsync(
         shard,
-        held => held.CorrectionsAsync(() => held.Corrections(account.Place, before, size, limit), [account], before, cancellationToken),
+        held => held.CorrectionsAsync(
+            () => held.Corrections(account.Place, before, size, limit), [CorrectionRecord.At(account.Place, before)], cancellationToken),
         cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsAsync(
         ShardKey shard, IReadOnlyList<AccountRef> accounts, DatedPlace before, ulong size, CancellationToken cancellationToken) =>
         RunAsync(shard, held => held.SumCorrectionsAsync(accounts, before, size, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        ShardKey shard, AccountRef account, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken) =>
+        RunAsync(shard, held => held.SumCorrectionsByDateAsync(account.Place, dates, size, cancellationToken), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<ulong> StatementEndAsync(

@@ -75,20 +75,31 @@ internal sealed partial class CorrectionRun : IRun
     /// <param name="sums">The sums to add to, in the order of the accounts.</param>
     public void AddSums(ReadOnlySpan<int> accounts, DatedPlace before, ulong size, Span<CorrectionRecord> sums)
     {
+        var ends = Array.ConvertAll(accounts.ToArray(), account => CorrectionRecord.At(account, before));
+        if (Newest < size)
+        {
+            AddRunningSums(ends, sums);
+            return;
+        }
+
+        // Records are examined one by one only in the rare case that the run has corrections at or after `size`.
+        for (var i = 0; i < ends.Length; i++)
+        {
+            sums[i] = Before(ends[i]).Where(record => record.Index < size).Aggregate(sums[i], (sum, record) => sum.Plus(record));
+        }
+    }
+
+    /// <summary>For each search key, adds the sums of all records of its account before it.</summary>
+    /// <param name="ends">The keys, in order.</param>
+    /// <param name="sums">The sums to add to, in the order of the keys.</param>
+    public void AddRunningSums(ReadOnlySpan<CorrectionRecord> ends, Span<CorrectionRecord> sums)
+    {
         var read = Reader();
         long? from = null;
-        for (var i = 0; i < accounts.Length; i++)
+        for (var i = 0; i < ends.Length; i++)
         {
-            var end = CorrectionRecord.At(accounts[i], before);
-            if (Newest >= size)
-            {
-                // Records are examined one by one only in the rare case that the run has corrections at or after `size`.
-                sums[i] = Before(end).Where(record => record.Index < size).Aggregate(sums[i], (sum, record) => sum.Plus(record));
-                continue;
-            }
-
-            from = FirstFrom(end, read, from);
-            if (from > 0 && read(from.Value - 1) is var last && last.Place == accounts[i])
+            from = FirstFrom(ends[i], read, from);
+            if (from > 0 && read(from.Value - 1) is var last && last.Place == ends[i].Place)
             {
                 sums[i] = sums[i].Plus(last);
             }

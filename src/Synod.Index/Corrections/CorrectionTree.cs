@@ -124,4 +124,57 @@ internal sealed class CorrectionTree(IndexFiles directory, Func<SegmentName> nam
 
         return sums;
     }
+
+    /// <summary>Adds up an account's corrections before each of several dates, in one pass. Other threads may read meanwhile.</summary>
+    /// <param name="place">The account's number.</param>
+    /// <param name="dates">The places in the order of dates, all different, the oldest first.</param>
+    /// <param name="size">Only corrections made by entries before this position in the tree.</param>
+    /// <returns>One record for each date, in the same order. Only the amounts are meaningful.</returns>
+    /// <exception cref="CorruptRecordException">A run is damaged.</exception>
+    public CorrectionRecord[] SumByDate(int place, IReadOnlyList<DatedPlace> dates, ulong size)
+    {
+        CorrectionRecord[] ends = [.. dates.Select(date => CorrectionRecord.At(place, date))];
+        if (ends.Length == 0)
+        {
+            return [];
+        }
+
+        // A record without running sums is added to the first date after it, and then carried to the later ones.
+        var sums = new CorrectionRecord[ends.Length];
+        foreach (ref readonly var record in CollectionsMarshal.AsSpan(_newest))
+        {
+            if (record.Place == place)
+            {
+                AddToNextDate(record);
+            }
+        }
+
+        // A run's running sums are of no use in the rare case that it has corrections at or after `size`.
+        foreach (var record in Runs.Concat(Published).Where(run => run.Newest >= size).SelectMany(run => run.Before(ends[^1])))
+        {
+            AddToNextDate(record);
+        }
+
+        for (var i = 1; i < sums.Length; i++)
+        {
+            sums[i] = sums[i].Plus(sums[i - 1]);
+        }
+
+        foreach (var run in Runs.Concat(Published).Where(run => run.Newest < size))
+        {
+            run.AddRunningSums(ends, sums);
+        }
+
+        return sums;
+
+        void AddToNextDate(CorrectionRecord record)
+        {
+            var found = ends.AsSpan().BinarySearch(record);
+            var next = found < 0 ? ~found : found + 1;
+            if (record.Index < size && next < sums.Length)
+            {
+                sums[next] = sums[next].Plus(record);
+            }
+        }
+    }
 }

@@ -3,6 +3,8 @@ namespace Synod.Index;
 /// <summary>Finds the lines of a page of an account's statement.</summary>
 internal static class LineSearch
 {
+    private const int FewLines = 4;
+
     /// <summary>The account's lines of entries before a position, newest first.</summary>
     /// <param name="files">The files with the lines.</param>
     /// <param name="newest">The account's newest lines.</param>
@@ -12,8 +14,8 @@ internal static class LineSearch
     /// <exception cref="FormatException">A line points to an unknown file, or its totals are malformed.</exception>
     public static List<StatementLine> Page(LineFiles files, in NewestLines newest, ulong before, int limit)
     {
-        // A sum reads only one line of each of many accounts, and needs no larger window.
-        var reader = new LineReader(files, newest.Place, limit > 1 ? LineReader.ManyLines : LineRecord.MaxBytes);
+        // A sum or a page of events reads few lines of each of many accounts, and needs no larger window.
+        var reader = new LineReader(files, newest.Place, limit > FewLines ? LineReader.ManyLines : LineRecord.MaxBytes);
         var lines = new List<StatementLine>(Math.Min(limit, 4));
         var (position, number) = StartOfPage(files, reader, newest, before);
         for (; number > 0 && lines.Count < limit; number--)

@@ -277,6 +277,14 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     }
 
     /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        ShardKey shard, IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken)
+    {
+        await DrainAsync();
+        return await UseAsync(() => index.StatementsAsync(shard, queries, cancellationToken));
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<PastCorrections> CorrectionsAsync(
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken)
     {
@@ -290,6 +298,14 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     {
         await DrainAsync();
         return await UseAsync(() => index.SumCorrectionsAsync(shard, accounts, before, size, cancellationToken));
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        ShardKey shard, AccountRef account, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken)
+    {
+        await DrainAsync();
+        return await UseAsync(() => index.SumCorrectionsByDateAsync(shard, account, dates, size, cancellationToken));
     }
 
     /// <inheritdoc/>

@@ -117,6 +117,20 @@ public interface IShardIndex
     ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken);
 
+    /// <summary>Runs several reads of <see cref="StatementAsync"/> in one call. The results are in the order of the queries.</summary>
+    async ValueTask<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        ShardKey shard, IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(queries);
+        var pages = new List<IReadOnlyList<StatementLine>>(queries.Count);
+        foreach (var (account, before, limit) in queries)
+        {
+            pages.Add(await StatementAsync(shard, account, before, limit, cancellationToken));
+        }
+
+        return pages;
+    }
+
     /// <summary>
     /// Sums and lists an account's corrections before a given date and position. A <see cref="Correction"/> moves a posting's amounts from
     /// its time of recording to its effective date, so the sums are needed for totals by effective date (docs/reference/formats.md,
@@ -144,6 +158,23 @@ public interface IShardIndex
         }
 
         return corrections;
+    }
+
+    /// <summary>
+    /// Sums one account's corrections before each of several dates, as <see cref="CorrectionsAsync"/> does for one. The sums are in the
+    /// order of <paramref name="dates"/>, which must have no duplicates, and begin with the oldest.
+    /// </summary>
+    async ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        ShardKey shard, AccountRef account, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(dates);
+        var sums = new List<PastCorrections>(dates.Count);
+        foreach (var before in dates)
+        {
+            sums.Add(await CorrectionsAsync(shard, account, before, size, limit: 0, cancellationToken));
+        }
+
+        return sums;
     }
 
     /// <summary>
@@ -361,6 +392,12 @@ public readonly record struct StatementLine(ulong Index, Totals Totals);
 /// <param name="Index">The position in the tree of the entry.</param>
 /// <param name="Accounts">Each account that the entry touched, once, with its totals after the entry.</param>
 public readonly record struct EntryLines(ulong Index, ArraySegment<AccountTotals> Accounts);
+
+/// <summary>A query for the newest lines of an account's statement before a position.</summary>
+/// <param name="Account">The account.</param>
+/// <param name="Before">Only lines of entries before this tree position.</param>
+/// <param name="Limit">The maximum number of lines, at least 1.</param>
+public readonly record struct StatementQuery(AccountRef Account, ulong Before, int Limit);
 
 /// <summary>A statement line with its account.</summary>
 public readonly record struct AccountLine(AccountRef Account, StatementLine Line);

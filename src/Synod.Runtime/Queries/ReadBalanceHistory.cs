@@ -19,6 +19,9 @@ public sealed record ReadBalanceHistory(
     AccountId Id, bool IsByMonth, DateRange Dates, int Limit, string TimeZone, ulong? Before = null, ulong? Height = null)
     : ShardQuestion<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
 {
+    // Into how many parts a round splits a range of periods. More parts need fewer rounds, but more dates if postings are rare.
+    private const int Parts = 4;
+
     private static readonly DateOnly Epoch = DateOnly.FromDateTime(DateTime.UnixEpoch);
 
     /// <inheritdoc/>
@@ -46,35 +49,53 @@ public sealed record ReadBalanceHistory(
         // Search one day or month beyond the current one, because a cross-shard posting gets its date from the deciding shard, whose clock
         // may be ahead.
         var end = (int)Math.Min(Before ?? ulong.MaxValue, (ulong)NumberOf(calendar.DayOf(shard.Read(state => state.HeadTimestamp))) + 2);
-        var steps = new List<(int Number, StatementPeriod Totals)>();
-        await AddAsync(0, end, new StatementPeriod(await TotalsAsync(0), await TotalsAsync(end)));
+        var steps = await FindStepsAsync(end, calendar, dates => shard.TotalsBeforeAsync(head, dates, cancellationToken));
         return new BalanceHistory(
-            head.Account, [.. steps.Take(Limit).Select(step => new BalanceStep(NameOf(step.Number), step.Totals))],
-            steps.Count > Limit ? (ulong)steps[Limit - 1].Number : null, head.Seen.Height);
+            head.Account, [.. steps.Take(Limit).Select(step => new BalanceStep(NameOf(step.First), step.Totals))],
+            steps.Count > Limit ? (ulong)steps[Limit - 1].First : null, head.Seen.Height);
+    }
 
-        // Finds the periods with postings by bisection, newest first. Totals only grow, so a range with equal totals at both ends has no
-        // posting and is skipped.
-        async ValueTask AddAsync(int first, int before, StatementPeriod totals)
+    // Finds the periods with postings before the one numbered `end`, newest first: all, or more than the limit. Totals only grow, so a
+    // range with equal totals at both ends has no posting and is dropped. Each round splits the newest ranges that are left, and reads the
+    // totals at all new boundaries together.
+    private async ValueTask<List<Periods>> FindStepsAsync(
+        int end, LedgerCalendar calendar, Func<Timestamp[], ValueTask<Totals[]>> readTotals)
+    {
+        var totals = new Dictionary<int, Totals>();
+        var ranges = new List<Periods>();
+        List<(int First, int End)> parts = [(0, end)];
+        var taken = 0;
+        while (true)
         {
-            if (totals.Opening == totals.Closing || steps.Count > Limit)
+            int[] unknown = [.. parts.SelectMany(part => new[] { part.First, part.End }).Where(n => !totals.ContainsKey(n)).Distinct()];
+            var begins = Array.ConvertAll(unknown, number => BeginOf(number, calendar));
+
+            // All boundaries outside the requested dates share two dates.
+            Timestamp[] dates = [.. begins.Distinct().Order()];
+            var read = await readTotals(dates);
+            foreach (var (number, begin) in unknown.Zip(begins))
             {
-                return;
+                totals.Add(number, read[Array.BinarySearch(dates, begin)]);
             }
 
-            if (before - first == 1)
+            ranges.RemoveRange(0, taken);
+            ranges.InsertRange(0, parts
+                .Select(part => new Periods(part.First, part.End, new StatementPeriod(totals[part.First], totals[part.End])))
+                .Where(range => range.Totals.Opening != range.Totals.Closing));
+
+            // Takes only as many ranges as can fill the page, since the older ones may never be needed.
+            taken = 0;
+            for (var count = 0; taken < ranges.Count && count <= Limit; taken++)
             {
-                steps.Add((first, totals));
-                return;
+                count += ranges[taken].PartCount;
             }
 
-            var middle = (first + before) / 2;
-            var between = await TotalsAsync(middle);
-            await AddAsync(middle, before, totals with { Opening = between });
-            await AddAsync(first, middle, totals with { Closing = between });
+            parts = [.. ranges.Take(taken).SelectMany(range => range.Split())];
+            if (parts.Count == taken)
+            {
+                return ranges[..taken];
+            }
         }
-
-        ValueTask<Totals> TotalsAsync(int before) =>
-            shard.TotalsBeforeAsync(head, new DatedPlace(BeginOf(before, calendar), 0), cancellationToken);
     }
 
     // Returns the start of the day or month with this number (counted from 1970), clamped to the requested dates. Number 0 starts at
@@ -91,4 +112,16 @@ public sealed record ReadBalanceHistory(
     private DateOnly FirstDayOf(int number) => IsByMonth ? Epoch.AddMonths(number) : Epoch.AddDays(number);
 
     private string NameOf(int number) => FirstDayOf(number).ToString(IsByMonth ? "yyyy-MM" : "yyyy-MM-dd", CultureInfo.InvariantCulture);
+
+    /// <summary>The days or months from one number up to another, and the account's totals before and after them.</summary>
+    private sealed record Periods(int First, int End, StatementPeriod Totals)
+    {
+        public int PartCount => Math.Min(Parts, End - First);
+
+        /// <summary>Splits the range into parts of about equal length, newest first.</summary>
+        public IEnumerable<(int First, int End)> Split() =>
+            Enumerable.Range(0, PartCount).Reverse().Select(part => (StartOf(part), StartOf(part + 1)));
+
+        private int StartOf(int part) => First + ((End - First) * part / PartCount);
+    }
 }

@@ -81,7 +81,7 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
         ? balances.Any(change => HasPrefix(change.Account) && change.Crosses(limit))
         : kind != EventKinds.Committed || balances.Any(change => HasPrefix(change.Account));
 
-    private bool HasPrefix(AccountId account) => account.Value.StartsWith(Prefix, StringComparison.Ordinal);
+    internal bool HasPrefix(AccountId account) => account.Value.StartsWith(Prefix, StringComparison.Ordinal);
 }
 
 /// <summary>An entry's effect on an account, in minor units on the account's normal side.</summary>

@@ -112,12 +112,6 @@ public sealed record TransactionFilter
     /// </summary>
     internal bool PostedAmounts { get; init; }
 
-    /// <summary>The search term by which the index can find the transactions; null for none.</summary>
-    internal SearchTerm? Term =>
-        Reference != default ? SearchTerm.Of(Reference)
-        : Metadata.IsEmpty ? null
-        : SearchTerm.Of(Metadata.Pairs[0]);
-
     /// <summary>Checks the conditions that can be decided from the entry that created a transaction. True if they all match.</summary>
     /// <param name="entry">The entry that created the transaction.</param>
     /// <param name="assets">The asset of each of its transfers; null if the filter has no asset.</param>

@@ -266,6 +266,16 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     }
 
     /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        ShardKey shard, IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken)
+    {
+        var segments = await SegmentsAsync(shard, cancellationToken);
+        return await Task.Run(
+            () => Describe(() => queries.Select(query => segments.Page(query.Account.Place, query.Before, query.Limit)).ToArray()),
+            cancellationToken);
+    }
+
+    /// <inheritdoc/>
     public async ValueTask<PastCorrections> CorrectionsAsync(
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken)
     {
@@ -279,6 +289,14 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     {
         var segments = await SegmentsAsync(shard, cancellationToken);
         return await Task.Run(() => Describe(() => segments.SumCorrections(accounts, before, size)), cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        ShardKey shard, AccountRef account, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken)
+    {
+        var segments = await SegmentsAsync(shard, cancellationToken);
+        return await Task.Run(() => Describe(() => segments.SumCorrectionsByDate(account.Place, dates, size)), cancellationToken);
     }
 
     /// <inheritdoc/>

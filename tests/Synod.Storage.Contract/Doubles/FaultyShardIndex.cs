@@ -29,6 +29,9 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     /// <summary>Called with the number of accounts before their totals are looked up.</summary>
     public Func<int, Task> BeforeTotals { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Called with the number of rows after each read of search terms, statements, corrections or a block by time.</summary>
+    public Action<int> AfterRead { get; set; } = _ => { };
+
     /// <summary>Caps the reported height, as after a crash that left the rows of later blocks but not the rest of their data.</summary>
     public ulong WholeUpTo { get; set; } = ulong.MaxValue;
 
@@ -72,15 +75,25 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
 
     public ValueTask<FoundEntries> FindEntriesAsync(
         ShardKey shard, SearchTerm term, ulong before, int limit, CancellationToken cancellationToken) =>
-        IsOlder ? new(new FoundEntries([], before)) : _rows.FindEntriesAsync(shard, term, before, limit, cancellationToken);
+        IsOlder
+            ? new(new FoundEntries([], before))
+            : CountAsync(_rows.FindEntriesAsync(shard, term, before, limit, cancellationToken), found => found.Entries.Count);
 
     public ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken) =>
-        _rows.StatementAsync(shard, account, before, limit, cancellationToken);
+        CountAsync(_rows.StatementAsync(shard, account, before, limit, cancellationToken), lines => lines.Count);
+
+    public ValueTask<IReadOnlyList<IReadOnlyList<StatementLine>>> StatementsAsync(
+        ShardKey shard, IReadOnlyList<StatementQuery> queries, CancellationToken cancellationToken) =>
+        CountAsync(((IShardIndex)_rows).StatementsAsync(shard, queries, cancellationToken), pages => pages.Sum(lines => lines.Count));
 
     public ValueTask<PastCorrections> CorrectionsAsync(
         ShardKey shard, AccountRef account, DatedPlace before, ulong size, int limit, CancellationToken cancellationToken) =>
-        _rows.CorrectionsAsync(shard, account, before, size, limit, cancellationToken);
+        CountAsync(_rows.CorrectionsAsync(shard, account, before, size, limit, cancellationToken), found => found.Newest.Count);
+
+    public ValueTask<IReadOnlyList<PastCorrections>> SumCorrectionsByDateAsync(
+        ShardKey shard, AccountRef account, IReadOnlyList<DatedPlace> dates, ulong size, CancellationToken cancellationToken) =>
+        CountAsync(((IShardIndex)_rows).SumCorrectionsByDateAsync(shard, account, dates, size, cancellationToken), sums => sums.Count);
 
     public async ValueTask<IReadOnlyList<Totals>> TotalsAsync(
         ShardKey shard, IReadOnlyList<AccountRef> accounts, ulong before, CancellationToken cancellationToken)
@@ -99,7 +112,7 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     }
 
     public ValueTask<BlockRow?> BlockAtAsync(ShardKey shard, Timestamp time, CancellationToken cancellationToken) =>
-        _rows.BlockAtAsync(shard, time, cancellationToken);
+        CountAsync(_rows.BlockAtAsync(shard, time, cancellationToken), row => row is null ? 0 : 1);
 
     public ValueTask<IReadOnlyList<Hash256>?> TileAsync(ShardKey shard, TileId tile, CancellationToken cancellationToken) =>
         _rows.TileAsync(shard, tile, cancellationToken);
@@ -142,5 +155,12 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     {
         await BeforeSnapshot(shard, height).WaitAsync(cancellationToken);
         await _rows.SaveSnapshotAsync(shard, height, write, cancellationToken);
+    }
+
+    private async ValueTask<T> CountAsync<T>(ValueTask<T> read, Func<T, int> rowsOf)
+    {
+        var result = await read;
+        AfterRead(rowsOf(result));
+        return result;
     }
 }

@@ -105,6 +105,10 @@ public sealed class ShardState
     /// <summary>The open reservations, in no order.</summary>
     public IReadOnlyCollection<TransactionId> PendingIds => PendingBook.Ids;
 
+    /// <summary>The open reservations that debit or credit an account, which may be on another shard, in no order.</summary>
+    public IEnumerable<TransactionId> PendingIdsOf(AccountId account) =>
+        AccountSide.BothOf(account).SelectMany(PendingBook.Of).Select(reservation => reservation.Id).Distinct();
+
     /// <summary>When the first open reservation or grant expires; null for never. A sealed shard posts no lapse.</summary>
     public Timestamp? NextExpiry
     {

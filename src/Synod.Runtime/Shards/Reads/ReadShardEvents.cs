@@ -68,18 +68,16 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             }
 
             var fitting = (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits).ToArray();
+            if (Filter.HasBalances)
+            {
+                fitting = await BalanceChanges.AddAsync(fitting, Filter, shard, cancellationToken);
+            }
+
             await originals.PrefetchAsync(fitting.Select(happened => happened.Creation), cancellationToken);
             foreach (var happened in fitting)
             {
-                var balances = Filter.HasBalances
-                    ? await shard.BalanceChangesAsync(happened.Place.Index, happened.Accounts, cancellationToken)
-                    : null;
-                if (balances is null || Filter.Fits(happened.Kind, balances))
-                {
-                    events.Add(await DescribeAsync(happened with { Balances = balances }, shard, originals, cancellationToken));
-                    room -= PageSize.Of(events[^1]);
-                }
-
+                events.Add(await DescribeAsync(happened, shard, originals, cancellationToken));
+                room -= PageSize.Of(events[^1]);
                 if (room <= 0)
                 {
                     next = happened.Place.Index + 1;

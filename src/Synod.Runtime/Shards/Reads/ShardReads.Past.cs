@@ -108,18 +108,40 @@ internal sealed partial class ShardReads
         return dates == default ? page : page with { Period = await PeriodAsync(head, dates, cancellationToken) };
     }
 
-    /// <summary>
-    /// Returns an account's totals of the postings that sort before the given place. Postings sort by effective date, and then by position
-    /// in the tree.
-    /// </summary>
-    public async ValueTask<Totals> TotalsBeforeAsync(StatementHead head, DatedPlace before, CancellationToken cancellationToken) =>
-        (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
+    /// <summary>Returns an account's totals of the postings that are effective before each of several dates.</summary>
+    /// <param name="head">The account.</param>
+    /// <param name="dates">The dates, all different, the oldest first.</param>
+    /// <param name="cancellationToken">Stops the reading.</param>
+    public async ValueTask<Totals[]> TotalsBeforeAsync(StatementHead head, Timestamp[] dates, CancellationToken cancellationToken)
+    {
+        var places = Array.ConvertAll(dates, date => new DatedPlace(date, 0));
+        var recorded = new ulong[dates.Length];
+        BlockRow? row = null;
+        for (var i = dates.Length - 1; i >= 0; i--)
+        {
+            // Dates without a block between them share a lookup.
+            if (i == dates.Length - 1 || row?.Timestamp > dates[i])
+            {
+                row = await _chain.Index.BlockAtAsync(Key, dates[i], cancellationToken);
+            }
+
+            recorded[i] = RecordedBefore(places[i], row, head.Size);
+        }
+
+        StatementQuery[] queries = [.. recorded.Distinct().Select(end => new StatementQuery(head.Named, end, Limit: 1))];
+        var lines = await _chain.Index.StatementsAsync(Key, queries, cancellationToken);
+        var totals = queries.Zip(lines).ToDictionary(one => one.First.Before, one => one.Second is [var last] ? last.Totals : default);
+        var corrections = await _chain.Index.SumCorrectionsByDateAsync(Key, head.Named, places, head.Size, cancellationToken);
+        return [.. corrections.Zip(recorded, (sums, end) => sums.Correct(totals[end]))];
+    }
 
     private async ValueTask<StatementPeriod> PeriodAsync(StatementHead head, DateRange dates, CancellationToken cancellationToken)
     {
-        var opening = await TotalsBeforeAsync(head, dates.Start, cancellationToken);
-        var closing = dates.Start.IsBefore(dates.End) ? await TotalsBeforeAsync(head, dates.End, cancellationToken) : opening;
-        return new StatementPeriod(opening, closing);
+        var opening = await TotalsAsync(dates.Start);
+        return new StatementPeriod(opening, dates.Start.IsBefore(dates.End) ? await TotalsAsync(dates.End) : opening);
+
+        async ValueTask<Totals> TotalsAsync(DatedPlace before) =>
+            (await BeforeAsync(head.Named, before, head.Size, limit: 0, cancellationToken)).Totals;
     }
 
     /// <summary>
@@ -147,9 +169,13 @@ internal sealed partial class ShardReads
     /// Returns the number of entries that were recorded before a place (a time and a position in the tree), but at most
     /// <paramref name="size"/>.
     /// </summary>
-    public async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken)
+    public async ValueTask<ulong> RecordedBeforeAsync(DatedPlace place, ulong size, CancellationToken cancellationToken) =>
+        RecordedBefore(place, await _chain.Index.BlockAtAsync(Key, place.Time, cancellationToken), size);
+
+    // The row is that of the newest block that is not after the place's time.
+    private static ulong RecordedBefore(DatedPlace place, BlockRow? row, ulong size)
     {
-        if (await _chain.Index.BlockAtAsync(Key, place.Time, cancellationToken) is not { } row)
+        if (row is null)
         {
             return 0;
         }

@@ -48,35 +48,6 @@ internal sealed partial class ShardReads
     }
 
     /// <summary>
-    /// Returns an entry's effect on the balances of the given accounts. Accounts that the entry did not change on this shard are left out.
-    /// </summary>
-    public async ValueTask<ValueList<BalanceChange>> BalanceChangesAsync(
-        ulong entry, IEnumerable<AccountId> accounts, CancellationToken cancellationToken)
-    {
-        var changes = new List<BalanceChange>(2);
-        foreach (var id in accounts.Distinct())
-        {
-            var (account, place) = _chain.Read(s => (s.TryGetAccount(id, out var found) ? found : null, s.PlaceOf(id)));
-            if (account is null)
-            {
-                continue;
-            }
-
-            var lines = await _chain.Index.StatementAsync(Key, new AccountRef(id, place), entry + 1, 2, cancellationToken);
-            if (lines.Count > 0 && lines[0].Index == entry)
-            {
-                var before = lines.ElementAtOrDefault(1).Totals;
-                var after = lines[0].Totals;
-                var side = account.NormalSide;
-                changes.Add(new BalanceChange(
-                    id, account.Asset, before.Balance(side), after.Balance(side), (account with { Totals = after }).Free(held: default)));
-            }
-        }
-
-        return new(changes);
-    }
-
-    /// <summary>
     /// Reads the entries for the wanted lines of an account's statement, and stops when the page has reached its size limit.
     /// </summary>
     /// <param name="lines">The statement lines from the index, newest first, followed by the next older line if there is one.</param>

@@ -5,30 +5,67 @@ namespace Synod.Runtime;
 /// <content>Finds the candidates for a list of transactions that is sorted by effective date.</content>
 internal sealed partial class TransactionLists
 {
+    // How many statement lines or corrections are fetched from the index at a time.
+    private const int PlacesAtOnce = 256;
+
+    // Up to this many candidates are sorted unless the range of dates has fewer entries, however slow the store is.
+    private const int UsuallySorted = 1_000;
+
     /// <summary>
     /// Returns the entries that may have posted a transaction in the range of dates, the newest date first. Each comes with the position of
-    /// the entry that created the transaction, or null if it posted none at that date.
+    /// the entry that created the transaction, or null if it posted none at that date. It either sorts the candidates of the filter's
+    /// other conditions or scans the range, whichever is cheaper. Both give the same order, so each page chooses anew.
     /// </summary>
-    private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> DatedCandidatesAsync(
-        TransactionFilter filter, DateRange dates, ChainPlace? after, ulong size, int expected,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    private async ValueTask<IAsyncEnumerable<(ChainPlace Place, ulong? Creation)>> DatedCandidatesAsync(
+        TransactionFilter filter, DateRange dates, ChainPlace? after, ulong size, int expected, CancellationToken cancellationToken)
     {
-        if (filter.Status is not (null or TransactionStatus.Posted))
+        var sources = new CandidateSources(shard, size, cancellationToken);
+        var account = sources.LocalAccountOf(filter);
+
+        // Only posted transactions have a date.
+        if (filter.Status is not (null or TransactionStatus.Posted) || account is { Place: < 0 })
         {
-            // Only posted transactions have a date.
-            yield break;
+            return AsyncEnumerable.Empty<(ChainPlace, ulong?)>();
         }
 
-        var before = after is { } last ? DatedBefore(last) : dates.End;
-        var places = await FewByDateAsync(filter, before, size, cancellationToken) is { } few
-            ? few.ToAsyncEnumerable()
-            : ByDateAsync(filter.Account is { } account && IsHere(account) ? account : null, before, size, expected, cancellationToken);
+        var range = new DatedRange(shard, account, dates.Start, after is { } last ? DatedBefore(last) : dates.End, size);
+        var few = await FewCandidatesAsync([.. sources.Of(filter, from: 0)], range, expected, cancellationToken);
+        var sorted = few is null ? null : await SortByDateAsync(few, range.Before, size, cancellationToken);
+        var places = sorted?.ToAsyncEnumerable() ?? ByDateAsync(account, range.Before, size, expected, cancellationToken);
         var candidates = WithCreationsAsync(places, dates, cancellationToken);
-        await foreach (var one in shard.Blocks.ReadAheadAsync(
-            candidates, one => one.Creation ?? one.Place.Index, expected, cancellationToken))
+        return shard.Blocks.ReadAheadAsync(candidates, one => one.Creation ?? one.Place.Index, expected, cancellationToken);
+    }
+
+    /// <summary>Returns the positions of all candidates of some conditions; null if a scan of the range is cheaper than a sort.</summary>
+    private static async ValueTask<List<ulong>?> FewCandidatesAsync(
+        CandidateSource[] conditions, DatedRange range, int expected, CancellationToken cancellationToken)
+    {
+        if (conditions.Length == 0)
         {
-            yield return one;
+            return null;
         }
+
+        var search = new CandidateSearch(conditions, from: 0);
+        var entries = new List<ulong>();
+        var max = double.MaxValue;
+        await foreach (var entry in search.EntriesAsync(range.Size, CandidateSearch.MinProbe))
+        {
+            entries.Add(entry);
+            if (entries.Count == CandidateSearch.MinProbe)
+            {
+                // To fill a page, a sort reads all n candidates. A scan reads about `expected * scanned / n` entries, if the range has the
+                // candidates, and otherwise all of the range.
+                var scanned = await range.EstimateEntriesAsync(cancellationToken);
+                max = Math.Min(scanned, Math.Clamp(Math.Sqrt(scanned * expected), UsuallySorted, ShardReads.MaxLookedAt));
+            }
+
+            if (entries.Count > max)
+            {
+                return null;
+            }
+        }
+
+        return search.IsCut ? null : entries;
     }
 
     private async IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> WithCreationsAsync(
@@ -55,30 +92,25 @@ internal sealed partial class TransactionLists
     }
 
     /// <summary>
-    /// A shortcut for a filter that selects few transactions by id, by the original transaction that they capture or refund, or by an
-    /// indexed search term. It reads them all, and sorts them by effective date. Returns null if the filter has no such condition, or
-    /// selects too many transactions.
+    /// Reads the transactions that these entries created, and sorts the entries that posted them by effective date. Returns null if there
+    /// are many, and the store is too slow to read them in the time of a page.
     /// </summary>
-    private async ValueTask<IEnumerable<DatedPlace>?> FewByDateAsync(
-        TransactionFilter filter, DatedPlace before, ulong size, CancellationToken cancellationToken)
+    private async ValueTask<IEnumerable<DatedPlace>?> SortByDateAsync(
+        List<ulong> entries, DatedPlace before, ulong size, CancellationToken cancellationToken)
     {
-        var entries = await FewNamedAsync(filter, size, cancellationToken);
-        if (entries is null && TermOf(filter) is { } term
-            && await shard.Index.FindEntriesAsync(shard.Key, term, size, MaxSorted + 1, cancellationToken) is { From: 0 } found)
-        {
-            entries = found.Entries;
-        }
-
-        if (entries is not { Count: <= MaxSorted })
-        {
-            return null;
-        }
-
+        var budget = entries.Count > UsuallySorted ? shard.BeginPage() : null;
         var places = new List<DatedPlace>(entries.Count);
         var reserved = new List<TransactionId>();
         await foreach (var creation in shard.Blocks.ReadAheadAsync(entries, entry => entry, cancellationToken))
         {
-            switch ((await shard.Blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation))
+            var block = await shard.Blocks.OfEntryAsync(creation, cancellationToken);
+            budget?.Count(block);
+            if (budget is { IsSpent: true })
+            {
+                return null;
+            }
+
+            switch (block.Entry(creation))
             {
                 case TransactionPosted posted:
                     places.Add(new DatedPlace(posted.EffectiveAt, creation));
@@ -108,14 +140,14 @@ internal sealed partial class TransactionLists
     /// the entries in the order of recording, and the postings that have an explicit effective date.
     /// </summary>
     private IAsyncEnumerable<DatedPlace> ByDateAsync(
-        AccountId? account, DatedPlace before, ulong size, int expected, CancellationToken cancellationToken) => ShardReads.MergeAsync(
+        AccountRef? account, DatedPlace before, ulong size, int expected, CancellationToken cancellationToken) => ShardReads.MergeAsync(
             RecordedAsync(account, before, size, expected, cancellationToken),
             shard.Blocks.ReadAheadAsync(
                 CorrectedAsync(account, before, size, cancellationToken), at => at.Index, expected, cancellationToken),
             isOldestFirst: false, cancellationToken);
 
     private async IAsyncEnumerable<DatedPlace> RecordedAsync(
-        AccountId? account, DatedPlace before, ulong size, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
+        AccountRef? account, DatedPlace before, ulong size, int expected, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var end = await shard.RecordedBeforeAsync(before, size, cancellationToken);
         var dated = ShardReads.MaxPassed;
@@ -146,10 +178,41 @@ internal sealed partial class TransactionLists
         }
     }
 
-    private async IAsyncEnumerable<DatedPlace> CorrectedAsync(
-        AccountId? account, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>
+    /// Returns the positions of the entries in an account's statement, newest first. Without an account, returns the positions of all
+    /// entries.
+    /// </summary>
+    private async IAsyncEnumerable<ulong> EntriesAsync(
+        AccountRef? account, ulong before, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var of = account is { } id ? new AccountRef(id, shard.Read(s => s.PlaceOf(id))) : ShardReads.AllDated;
+        if (account is not { } named)
+        {
+            while (before > 0)
+            {
+                before--;
+                yield return before;
+            }
+
+            yield break;
+        }
+
+        IReadOnlyList<StatementLine> lines;
+        do
+        {
+            lines = await shard.Index.StatementAsync(shard.Key, named, before, PlacesAtOnce, cancellationToken);
+            foreach (var line in lines)
+            {
+                before = line.Index;
+                yield return line.Index;
+            }
+        }
+        while (lines.Count == PlacesAtOnce);
+    }
+
+    private async IAsyncEnumerable<DatedPlace> CorrectedAsync(
+        AccountRef? account, DatedPlace before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var of = account ?? ShardReads.AllDated;
         IReadOnlyList<Correction> newest;
         do
         {

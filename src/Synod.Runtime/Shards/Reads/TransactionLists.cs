@@ -3,24 +3,11 @@ using System.Runtime.CompilerServices;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Lists a shard's transactions, newest first, by time of recording or by effective date. It takes candidates from the narrowest source
-/// that the filter allows, such as the index of search terms or an account's statement, and then checks each candidate against the whole
-/// filter.
+/// Lists a shard's transactions, newest first, by time of recording or by effective date. It takes candidates from a
+/// <see cref="CandidateSearch"/> or from the range of dates, and then checks each candidate against the whole filter.
 /// </summary>
 internal sealed partial class TransactionLists(ShardReads shard)
 {
-    // How many positions of entries are fetched from the index at a time.
-    private const int PlacesAtOnce = 256;
-
-    // The most transactions that are sorted in memory for a list by effective date. If a search term has at most this many, each page reads
-    // and sorts them all. If it has more, the list scans the range of dates instead.
-    private const int MaxSorted = 1_000;
-
-    // The most entries that a later page of a list of pending transactions scans. Such a page must include the transactions that have ended
-    // since the first page, and finds them in the entries written since then. If there are more of those entries than this, the page
-    // scans the older entries instead, as for any other status.
-    private const ulong MaxNewerEntries = 100_000;
-
     /// <summary>
     /// Lists the transactions that this shard has decided, newest first. A long search is cut short. The page then has fewer than
     /// <paramref name="limit"/> transactions, or none, and the next page continues the search.
@@ -46,9 +33,9 @@ internal sealed partial class TransactionLists(ShardReads shard)
         var fittingSize = 0L;
         var lookedAt = 0;
         ChainPlace last = default;
-        var budget = BudgetFor(filter);
         long room = filter.Ids is null ? shard.PageRoom : PageSize.Max;
-        var (candidates, isCut) = await OrderedCandidatesAsync(filter, after, size, limit + 1, cancellationToken);
+        var (candidates, search) = await OrderedCandidatesAsync(filter, after, size, limit + 1, cancellationToken);
+        var budget = BudgetFor(filter);
         await foreach (var (place, creation) in candidates)
         {
             var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true } || room <= 0;
@@ -77,7 +64,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
         }
 
         await AddFittingAsync();
-        return PageOf(isCut ? last : null);
+        return PageOf(search is { IsCut: true } ? last : null);
 
         TransactionList PageOf(ChainPlace? next) => new(found, next) { Heights = new([seen.Height]) };
 
@@ -123,46 +110,28 @@ internal sealed partial class TransactionLists(ShardReads shard)
     private PageBudget? BudgetFor(TransactionFilter filter) => MayEndEarly(filter) ? shard.BeginPage() : null;
 
     /// <summary>The candidates in the order of dates if the filter has a range of dates; otherwise in the order of recording.</summary>
-    /// <returns>The candidates, and whether the list goes on after the last of them.</returns>
-    private async ValueTask<(IAsyncEnumerable<(ChainPlace Place, ulong? Creation)> Candidates, bool IsCut)> OrderedCandidatesAsync(
+    /// <returns>The candidates, and in the order of recording the search that finds them.</returns>
+    private async ValueTask<(IAsyncEnumerable<(ChainPlace Place, ulong? Creation)>, CandidateSearch?)> OrderedCandidatesAsync(
         TransactionFilter filter, ChainPlace? after, ulong size, int expected, CancellationToken cancellationToken)
     {
         if (filter.Dates is { } dates)
         {
-            return (DatedCandidatesAsync(filter, dates, after, size, expected, cancellationToken), false);
+            return (await DatedCandidatesAsync(filter, dates, after, size, expected, cancellationToken), null);
         }
 
         var end = after is { } place ? Math.Min(size, await EndBeforeAsync(place, cancellationToken)) : size;
-        if (filter.PartOf is { } pending)
+        var sources = new CandidateSources(shard, size, cancellationToken);
+
+        // The lookup of a search term costs more the longer its range is, so one page covers a limited range.
+        var from = MayEndEarly(filter) && sources.TermsOf(filter).Any() ? end - Math.Min(end, shard.EntriesPerSearch) : 0;
+        List<CandidateSource> conditions = [.. sources.Of(filter, from)];
+        if (sources.LocalAccountOf(filter) is { } account)
         {
-            return (WithPlacesAsync(shard.CapturesAsync(pending, end, size, cancellationToken), expected, cancellationToken), false);
+            conditions.Add(sources.OfStatement(account));
         }
 
-        // One page searches only a limited range of entries for a search term. The entry at the end of that range is added as a last
-        // candidate, even if it lacks the term, so that it becomes the cursor of the next page.
-        var from = MayEndEarly(filter) && TermOf(filter) is not null ? end - Math.Min(end, shard.EntriesPerSearch) : 0;
-        var entries = CandidatesAsync(filter, from, end, size, cancellationToken);
-        if (from > 0)
-        {
-            entries = EndAtAsync(entries, from);
-        }
-
-        return (WithPlacesAsync(entries, expected, cancellationToken), from > 0);
-    }
-
-    private static async IAsyncEnumerable<ulong> EndAtAsync(IAsyncEnumerable<ulong> entries, ulong last)
-    {
-        await foreach (var entry in entries)
-        {
-            if (entry <= last)
-            {
-                break;
-            }
-
-            yield return entry;
-        }
-
-        yield return last;
+        var search = new CandidateSearch(conditions, from);
+        return (WithPlacesAsync(search.EntriesAsync(end, expected), expected, cancellationToken), search);
     }
 
     /// <summary>
@@ -205,148 +174,6 @@ internal sealed partial class TransactionLists(ShardReads shard)
             yield return (ChainPlace.Of(block.Place(shard.Key.Number, entry)), entry);
         }
     }
-
-    /// <summary>
-    /// Returns the positions of the entries that may match the filter, newest first. They come from the transactions that the filter names,
-    /// from a search term, from the account's statement, or from the pending transactions. Only a filter that allows none of these scans
-    /// all entries.
-    /// </summary>
-    private async IAsyncEnumerable<ulong> CandidatesAsync(
-        TransactionFilter filter, ulong from, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        if (await FewNamedAsync(filter, size, cancellationToken) is { } named)
-        {
-            foreach (var entry in named.Where(entry => entry < before))
-            {
-                yield return entry;
-            }
-
-            yield break;
-        }
-
-        if (TermOf(filter) is { } term)
-        {
-            FoundEntries entries;
-            do
-            {
-                entries = await shard.Index.FindEntriesAsync(shard.Key, term, from, before, PlacesAtOnce, cancellationToken);
-                foreach (var entry in entries.Entries)
-                {
-                    before = entry;
-                    yield return entry;
-                }
-            }
-            while (entries.Entries.Count == PlacesAtOnce);
-
-            // The part of the index that an older version wrote has no search terms, so those entries are scanned one by one below.
-            before = Math.Min(before, entries.From);
-        }
-        else if (filter.Account is null && filter.Status == TransactionStatus.Pending
-            && await FewPendingAsync(size, cancellationToken) is { } pending)
-        {
-            var places = await shard.Index.FindTransactionsAsync(shard.Key, pending, cancellationToken);
-            foreach (var entry in places.Values.Select(p => p.Creation).Where(entry => entry < before).OrderDescending())
-            {
-                yield return entry;
-            }
-
-            yield break;
-        }
-
-        await foreach (var entry in EntriesAsync(TermOf(filter) is null ? filter.Account : null, before, cancellationToken))
-        {
-            yield return entry;
-        }
-    }
-
-    /// <summary>
-    /// Returns the positions of the transactions that the filter selects by id, or as the captures (partial postings) and refunds of an
-    /// original transaction, newest first. Returns null if the filter has no such condition, or if an original has too many captures and
-    /// refunds.
-    /// </summary>
-    private async ValueTask<IReadOnlyList<ulong>?> FewNamedAsync(TransactionFilter filter, ulong size, CancellationToken cancellationToken)
-    {
-        if (filter is { Ids: null, PartOf: { } pending })
-        {
-            return await FewCapturesAsync(pending, size, cancellationToken);
-        }
-
-        if (filter.Ids is not { } ids)
-        {
-            return await FewDescendantsAsync(filter, size, cancellationToken);
-        }
-
-        var places = await shard.PlacesOfAsync([.. ids.Distinct()], cancellationToken);
-        return [.. places.Values.Select(place => place.Creation).Where(entry => entry < size).OrderDescending()];
-    }
-
-    /// <summary>
-    /// Returns the positions of the entries in an account's statement, newest first. Without an account, returns the positions of all
-    /// entries.
-    /// </summary>
-    private async IAsyncEnumerable<ulong> EntriesAsync(
-        AccountId? account, ulong before, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        if (account is not { } id)
-        {
-            while (before > 0)
-            {
-                before--;
-                yield return before;
-            }
-
-            yield break;
-        }
-
-        var place = shard.Read(s => s.PlaceOf(id));
-        var hasMore = place >= 0;
-        while (hasMore)
-        {
-            var lines = await shard.Index.StatementAsync(shard.Key, new AccountRef(id, place), before, PlacesAtOnce, cancellationToken);
-            foreach (var line in lines)
-            {
-                before = line.Index;
-                yield return line.Index;
-            }
-
-            hasMore = lines.Count == PlacesAtOnce;
-        }
-    }
-
-    /// <summary>
-    /// Returns the search term by which the index finds the filter's transactions; null if there is none. The filter's account is used as a
-    /// term only if it belongs to another shard. For an account of this shard, its statement already lists the entries.
-    /// </summary>
-    private SearchTerm? TermOf(TransactionFilter filter) =>
-        filter.Term ?? (filter.Account is { } account && !IsHere(account) ? SearchTerm.Of(account) : null);
-
-    private bool IsHere(AccountId account) => shard.Read(s => s.Layout).ShardOf(account) == shard.Key.Number;
-
-    /// <summary>
-    /// Returns the ids of the transactions that were pending when the tree had <paramref name="size"/> entries, possibly with extra ones.
-    /// Returns null if too many transactions are pending, or too many entries are newer.
-    /// </summary>
-    private async ValueTask<IReadOnlyCollection<TransactionId>?> FewPendingAsync(ulong size, CancellationToken cancellationToken)
-    {
-        var (pending, now) = shard.Read(s => (s.PendingIds.Count <= ShardReads.MaxLookedAt ? s.PendingIds.ToHashSet() : null, s.TreeSize));
-        if (pending is null || now > size + MaxNewerEntries)
-        {
-            return null;
-        }
-
-        for (var entry = size; entry < now; entry++)
-        {
-            var block = await shard.Blocks.OfEntryAsync(entry, cancellationToken);
-            if (!block.IsPosting(entry) && EndedBy(block.Entry(entry)) is { } ended)
-            {
-                pending.Add(ended);
-            }
-        }
-
-        return pending;
-    }
-
-    private static TransactionId? EndedBy(Entry entry) => (entry as ResolutionEntry ?? (entry as TransactionPosted)?.ToResolution())?.Id;
 
     /// <summary>
     /// Converts a list's cursor, which may come from another shard, to a position in this shard's tree. The list is newest first, so it
