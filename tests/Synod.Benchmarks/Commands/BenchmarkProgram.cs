@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Synod.Benchmarks.Features;
 
 namespace Synod.Benchmarks;
 
@@ -17,7 +18,7 @@ internal static class BenchmarkProgram
             ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(), VersusCommand.Build(),
             CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(),
             TenantsCommand.Build(), LapsesCommand.Build(), DeploymentsCommand.Build(), MidnightCommand.Build(), NeighboursCommand.Build(),
-            OverloadCommand.Build(), TablesCommand.Build(), CatchUpBench.BuildCommand(),
+            OverloadCommand.Build(), TablesCommand.Build(), CatchUpBench.BuildCommand(), FeaturesCommand.Build(),
         };
         try
         {
