@@ -1,5 +1,3 @@
-using Synod.Proofs;
-
 namespace Synod.Runtime;
 
 /// <summary>

@@ -25,7 +25,7 @@ internal sealed partial class TransactionLists
         // Only posted transactions have a date.
         if (filter.Status is not (null or TransactionStatus.Posted) || account is { Place: < 0 })
         {
-            return AsyncEnumerable.Empty<(ChainPlace, ulong?)>();
+            return Array.Empty<(ChainPlace, ulong?)>().ToAsyncEnumerable();
         }
 
         var range = new DatedRange(shard, account, dates.Start, after is { } last ? DatedBefore(last) : dates.End, size);
