@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Replicates the ledgers that may sleep at their source (docs/operate/followers.md, "Sleeping ledgers"). Polling each such ledger would
+/// Replicates the ledgers that may sleep at their source (docs/internals/replicas.md, "Sleeping ledgers"). Polling each such ledger would
 /// wake it at the source, so these ledgers have no replication loop. Instead, the replica compares the heads (newest blocks) that the
 /// sources list with its own. It opens a ledger only for a read or when the heads differ, and closes it when it is idle.
 /// </summary>

@@ -4,7 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Synod.Runtime;
 
 /// <summary>
-/// Saves a read replica with many shards from long-polling each shard (docs/operate/followers.md, "Many ledgers"). It polls one source for
+/// Saves a read replica with many shards from long-polling each shard (docs/internals/replicas.md, "Many shards"). It polls one source for
 /// the list of shard heights ("heads"), and wakes the replication loops of the shards that have new blocks. The list is unsigned, but only
 /// decides when a shard is fetched. So a false list can delay a block, and do no other harm.
 /// </summary>

@@ -2,7 +2,7 @@ using Synod.Ledger;
 
 namespace Synod.Runtime.Tests;
 
-/// <summary>When a read replica takes more hints (docs/operate/followers.md, "Sleeping ledgers").</summary>
+/// <summary>When a read replica takes more hints (docs/internals/replicas.md, "Sleeping ledgers").</summary>
 public sealed class HintQueueTests
 {
     [Theory]
