@@ -5,11 +5,14 @@ namespace Synod.Ledger;
 /// </summary>
 internal sealed class RowHashes
 {
-    private const int FirstSize = 16;
+    private const int FirstSize = 8;
+
+    // Most tables of a block stay empty. They share this array, which the first row replaces.
+    private static readonly ulong[] NoRows = new ulong[1];
 
     // The upper half is the hash, the lower the row's number plus one. An empty slot is 0. The length is a power of two, and at
     // least twice the number of rows, which keeps searches short.
-    private ulong[] _slots = new ulong[FirstSize];
+    private ulong[] _slots = NoRows;
 
     private int _count;
 
@@ -19,7 +22,7 @@ internal sealed class RowHashes
         var size = _slots.Length;
         while (size / 2 < count)
         {
-            size = checked(2 * size);
+            size = Math.Max(FirstSize, checked(2 * size));
         }
 
         if (size == _slots.Length)

@@ -88,9 +88,32 @@ internal sealed partial class BlobShard : ShardContents
     protected override long MemtableBytes => base.MemtableBytes + _rows.RecentBytes + GrowingFiles.Sum(file => file.TailBytes);
 
     // The files whose last page is unfinished. Only for the writer.
-    private IEnumerable<PagedFile> GrowingFiles => _files.Logs
-        .Concat(_journals.Select(journal => journal.File))
-        .Concat(Facts.Runs.Concat<IRun>(Past.Runs).Select(run => (PagedFile)run.File));
+    private IEnumerable<PagedFile> GrowingFiles
+    {
+        get
+        {
+            // Every append walks them, so this avoids a chain of LINQ's iterators.
+            foreach (var log in _files.Logs)
+            {
+                yield return log;
+            }
+
+            foreach (var journal in _journals)
+            {
+                yield return journal.File;
+            }
+
+            for (var i = 0; i < Facts.Runs.Count; i++)
+            {
+                yield return (PagedFile)Facts.Runs[i].File;
+            }
+
+            for (var i = 0; i < Past.Runs.Count; i++)
+            {
+                yield return (PagedFile)Past.Runs[i].File;
+            }
+        }
+    }
 
     /// <summary>Appends the next block, and reads no blob for that. A block that it has already is only compared.</summary>
     /// <exception cref="StoreException">The disk failed, or the index lacks earlier blocks.</exception>
@@ -148,7 +171,8 @@ internal sealed partial class BlobShard : ShardContents
     protected override void Stage(IndexedBlock block, ReadOnlySpan<FactRecord> facts)
     {
         _rows.Stage(block.Row);
-        _journals[^1].Stage(block.Row.Height, facts, block.Corrections.Select(one => CorrectionRecord.Of(one)).ToArray());
+        var corrections = block.Corrections.Count == 0 ? [] : block.Corrections.Select(one => CorrectionRecord.Of(one)).ToArray();
+        _journals[^1].Stage(block.Row.Height, facts, corrections);
     }
 
     /// <inheritdoc/>

@@ -31,22 +31,24 @@ public static class BulkTransactions
         }
 
         var writer = new ByteWriter(stackalloc byte[1024]);
-        var hasAdditions = transactions.Any(transaction => transaction.Additions is not null);
+        var hasAdditions = transactions.Any(one => one.Additions is not null);
         var version = hasAdditions ? VersionWithAdditions : Version;
         writer.U8(version);
         writer.U32(transactions.Count);
         for (var i = 0; i < transactions.Count; i++)
         {
-            var problem = CommandSyntax.Problem(transactions[i]) ?? ProblemOfOptions(transactions[i]);
+            // The indexer of a batch decodes the transaction.
+            var transaction = transactions[i];
+            var problem = CommandSyntax.Problem(transaction) ?? ProblemOfOptions(transaction);
             if (problem is not null)
             {
                 throw new ArgumentException($"Transaction {i} has no encoding: {problem}", nameof(transactions));
             }
 
-            Write(ref writer, transactions[i]);
+            Write(ref writer, transaction);
             if (version == VersionWithAdditions)
             {
-                EntryCodec.WriteAdditions(ref writer, transactions[i].Additions ?? new Additions());
+                EntryCodec.WriteAdditions(ref writer, transaction.Additions ?? new Additions());
             }
         }
 

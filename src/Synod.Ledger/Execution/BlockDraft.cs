@@ -21,7 +21,7 @@ public sealed partial class BlockDraft
     private Hash256 _baseHash;
 
     // The largest array stays out of the large object heap, regardless of the host's settings.
-    private readonly BlockArena<byte> _arena = new(smallest: 1_024, largest: 65_536);
+    private readonly BlockArena<byte> _arena = new(smallest: 256, largest: 65_536);
     private readonly BlockEntries _entries = new();
     private readonly List<Attachment> _attachments = [];
     private readonly List<EntryEffect> _effects = [];

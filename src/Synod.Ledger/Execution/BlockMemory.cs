@@ -37,7 +37,7 @@ internal sealed class ChunkedList<T>
     where T : struct
 {
     // Each page is twice as long as the one before: a block may have two rows or thousands.
-    private const int FirstPage = 8;
+    private const int FirstPage = 4;
     private static readonly int FirstPageBits = BitOperations.Log2(FirstPage);
     private readonly List<T[]> _pages = [];
 

@@ -27,6 +27,13 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         long maxBytes = long.MaxValue)
     {
         var places = await PlacesAsync(commands, ahead, cancellationToken);
+        var needed = NeededMetadata(commands, state);
+        var aborts = await AbortsAsync(commands, state, cancellationToken);
+        if (places.Count == 0 && needed is null && aborts is null)
+        {
+            return (History.Empty, places);
+        }
+
         var transactions = new Dictionary<TransactionId, KnownTransaction>(places.Count);
         if (places.Count > 1)
         {
@@ -52,7 +59,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
 
         var metadata = new Dictionary<AccountId, Metadata?>();
         var newest = new Dictionary<AccountId, Metadata?>();
-        if (NeededMetadata(commands, state) is { } needed)
+        if (needed is not null)
         {
             await foreach (var (id, entry, isNewest) in blocks.ReadAheadAsync(needed, one => one.Entry, cancellationToken))
             {
@@ -62,7 +69,6 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             }
         }
 
-        var aborts = await AbortsAsync(commands, state, cancellationToken);
         return (new History(transactions, metadata, aborts) { NewestMetadata = newest }, places);
     }
 

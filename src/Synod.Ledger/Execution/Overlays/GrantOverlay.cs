@@ -9,9 +9,12 @@ namespace Synod.Ledger;
 /// <param name="time">The block's time.</param>
 internal sealed class GrantOverlay(GrantBook book, Timestamp time)
 {
-    private readonly Layer _block = new();
+    // Stands for both layers until an entry stages a change, since most blocks touch no grant. Nothing writes to it.
+    private static readonly Layer Untouched = new();
+
     private readonly List<GrantChange> _changes = [];
-    private Layer _entry = new();
+    private Layer _block = Untouched;
+    private Layer _entry = Untouched;
 
     // An entry that counts as committed during a trial; otherwise null.
     private Layer? _trial;
@@ -109,7 +112,7 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
     public void BeginTrial()
     {
         _trial = _entry;
-        _entry = new();
+        _entry = Untouched;
     }
 
     public void EndTrial() => _trial = null;
@@ -122,6 +125,7 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
             return;
         }
 
+        Own(ref _block);
         foreach (var (holder, grants) in _entry.Holders)
         {
             _block.Holders[holder] = grants;
@@ -169,11 +173,14 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
         target.Notes.RemoveEnded(time);
     }
 
+    // Makes a layer writable.
+    private static Layer Own(ref Layer layer) => layer == Untouched ? layer = new() : layer;
+
     private static GrantNote FirstNoteOf(Grant grant) => new(grant.ExpiresAt, grant.ExpiresAt, Amount.Zero);
 
     private void Set(AccountId holder, Grant grant)
     {
-        _entry.Holders[holder] = StagedOf(holder).With(grant, out var before);
+        Own(ref _entry).Holders[holder] = StagedOf(holder).With(grant, out var before);
         var left = before?.Left.Value ?? UInt128.Zero;
         var reserved = before?.Reserved.Value ?? UInt128.Zero;
         _entry.Givers[grant.Giver] = GivenBy(grant.Giver) - left - reserved + grant.Left.Value + grant.Reserved.Value;
@@ -183,7 +190,7 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
         }
     }
 
-    private void StageNote(AccountId holder, Grant grant, GrantNote note) => _entry.Note(GrantKey.Of(holder, grant), note);
+    private void StageNote(AccountId holder, Grant grant, GrantNote note) => Own(ref _entry).Note(GrantKey.Of(holder, grant), note);
 
     private GrantNote? StagedNoteOf(AccountId holder, Grant grant)
     {
