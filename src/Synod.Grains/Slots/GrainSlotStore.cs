@@ -55,7 +55,7 @@ internal sealed class GrainSlotStore(IGrainStorage storage, SlotGrainKey key) : 
         };
         try
         {
-            await storage.WriteStateAsync(SlotStorage.StateName, _row, written);
+            await storage.WriteStateAsync(SlotStorage.StateName, _row, written).ConfigureAwait(false);
         }
         catch (InconsistentStateException)
         {

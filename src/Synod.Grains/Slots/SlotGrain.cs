@@ -1,4 +1,5 @@
 using System.Globalization;
+using Orleans.Concurrency;
 using Orleans.GrainDirectory;
 using Orleans.Placement;
 using Synod.Consensus;
@@ -11,7 +12,7 @@ internal interface ISlotGrain : IGrainWithStringKey
 {
     /// <summary>Handles a proposer's prepare or accept request. It responds only once the state that it reports is durable.</summary>
     [Alias("ask")]
-    Task<SlotAnswer> AskAsync([Immutable] SlotRequest request, CancellationToken cancellationToken);
+    Task<Immutable<SlotAnswer>> AskAsync([Immutable] SlotRequest request, CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -49,7 +50,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
         _acceptor = new StoredAcceptor(key.Shard, new GrainSlotStore(storage, key));
     }
 
-    public async Task<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async Task<Immutable<SlotAnswer>> AskAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         if (request.Slot != _slot)
         {
@@ -61,7 +62,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
         try
         {
             answer = await _acceptor.AskAsync(request, cancellationToken);
-            return answer;
+            return new(answer);
         }
         finally
         {
@@ -128,7 +129,7 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
         try
         {
             var slot = new SlotGrainKey(shard, number, request.Slot);
-            return await GrainOf(slot.ToString()).AskAsync(request, cancellationToken);
+            return (await GrainOf(slot.ToString()).AskAsync(request, cancellationToken)).Value;
         }
         catch (Exception e) when (e is not (OperationCanceledException or StoreException))
         {

@@ -35,7 +35,7 @@ internal sealed class VotesAsGrainStorage(StoreAcceptors acceptors, int number) 
         var key = SlotGrainKey.Parse(grainId.Key.ToString());
         var given = (SlotVotes)(object)grainState.State!;
         var state = given.Decoded ?? SlotRecord.Decode(given.Record!);
-        var write = await WriteWithinQuotaAsync(key, state, new SlotVersion(grainState.ETag));
+        var write = await WriteWithinQuotaAsync(key, state, new SlotVersion(grainState.ETag)).ConfigureAwait(false);
         grainState.ETag = write.Written ? write.Version.Value : throw new InconsistentStateException($"{key} has another version.");
         grainState.RecordExists = true;
     }
@@ -56,7 +56,7 @@ internal sealed class VotesAsGrainStorage(StoreAcceptors acceptors, int number) 
 
         try
         {
-            return await Votes.WriteAsync(key.Shard, key.Slot, state, expected, CancellationToken.None);
+            return await Votes.WriteAsync(key.Shard, key.Slot, state, expected, CancellationToken.None).ConfigureAwait(false);
         }
         finally
         {

@@ -82,12 +82,12 @@ internal sealed class LateVotes : ISlotStore
         return await current._votes.Value.CountAsync(shard, first, limit, cancellationToken);
     }
 
-    public async ValueTask<SlotWrite> WriteAsync(
+    public ValueTask<SlotWrite> WriteAsync(
         ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
     {
         var current = Current;
-        await current.RequireVerifiedAsync(cancellationToken);
-        return await current._votes.Value.WriteAsync(shard, slot, state, expected, cancellationToken);
+        return current.Verified?.WriteAsync(shard, slot, state, expected, cancellationToken)
+            ?? current.VerifyAndWriteAsync(shard, slot, state, expected, cancellationToken);
     }
 
     public async ValueTask<int> InsertAsync(IReadOnlyList<NewSlot> slots, CancellationToken cancellationToken)
@@ -111,5 +111,12 @@ internal sealed class LateVotes : ISlotStore
         {
             throw new StoreException(loss.Why);
         }
+    }
+
+    private async ValueTask<SlotWrite> VerifyAndWriteAsync(
+        ShardKey shard, Slot slot, SlotState state, SlotVersion expected, CancellationToken cancellationToken)
+    {
+        await RequireVerifiedAsync(cancellationToken);
+        return await _votes.Value.WriteAsync(shard, slot, state, expected, cancellationToken);
     }
 }
