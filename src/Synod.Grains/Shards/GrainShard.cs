@@ -132,7 +132,13 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         {
             if (MayShareMessage(sent))
             {
-                var outcome = await Commands.CallAsync(SubmitCall.OfCaller(sent, validity), cancellationToken);
+                var call = SubmitCall.OfCaller(sent, validity);
+                cancellationToken.ThrowIfCancellationRequested();
+
+                // A call to a shard on this silo needs no message, so it does not wait to share one.
+                var outcome = Local?.TryCallAll(_name, [call]) is { } local
+                    ? (await calls.WaitAsync(local).WaitAsync(cancellationToken))[0]
+                    : await Commands.CallAsync(call, cancellationToken);
                 var submitted = outcome.Answer is PackedAnswer packed ? packed.Unpack() : outcome.As<Submitted>();
                 Times?.Note(_name, submitted.Time);
                 return submitted.Results;

@@ -63,7 +63,7 @@ internal sealed partial class ShardGrain
         }
 
         var results = await CallAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
-        if (results is [CommandResult.Done done] && TransactionOf(commands[0]) is { } id)
+        if (results is [CommandResult.Done done] && FirstTransactionOf(commands) is { } id)
         {
             results = [await WithTransactionAsync(done, id, cancellationToken)];
         }
@@ -245,6 +245,9 @@ internal sealed partial class ShardGrain
         return results.IsCompleted ? await results : Array.Empty<CommandResult>();
     }
 
+    private static TransactionId? FirstTransactionOf(IReadOnlyList<Command> commands) =>
+        commands is TransactionBatch batch ? batch.IdOf(0) : TransactionOf(commands[0]);
+
     private static TransactionId? TransactionOf(Command command) => command switch
     {
         SubmitTransaction submit => submit.Id,
@@ -262,7 +265,8 @@ internal sealed partial class ShardGrain
 
     // Attaches the transaction to a result. If that read fails, the command has still succeeded: the result is returned without the
     // transaction, and the caller reads it separately.
-    private async Task<CommandResult> WithTransactionAsync(CommandResult.Done done, TransactionId id, CancellationToken cancellationToken)
+    private async ValueTask<CommandResult> WithTransactionAsync(
+        CommandResult.Done done, TransactionId id, CancellationToken cancellationToken)
     {
         try
         {

@@ -245,7 +245,8 @@ internal sealed partial class ShardGrain(
 
         try
         {
-            return await AnswerWhenCurrentAsync(shard, ask, cancellationToken);
+            await AwaitCurrentAsync(shard, ConfirmedHeight.Receive(), cancellationToken);
+            return await ServiceAnswer.OfAsync(() => ask(shard));
         }
         finally
         {
@@ -253,24 +254,22 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    private async ValueTask<T> AnswerWhenCurrentAsync<T>(Shard shard, Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken)
+    // Waits until the shard has started, and has reached the height that its caller has had confirmed.
+    private async ValueTask AwaitCurrentAsync(Shard shard, ulong confirmed, CancellationToken cancellationToken)
     {
-        var confirmed = ConfirmedHeight.Receive();
         try
         {
             await shard.Started.WaitAsync(options.SubmitTimeout, ports.Time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            // The call below then fails with the reason.
+            // The caller's call then fails with the reason.
         }
 
         if (confirmed > 0 && confirmed > shard.Status.Height)
         {
             await shard.ConfirmAsync(cancellationToken);
         }
-
-        return await ServiceAnswer.OfAsync(() => ask(shard));
     }
 
     [LoggerMessage(
