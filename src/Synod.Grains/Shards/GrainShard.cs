@@ -139,7 +139,7 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
                 var outcome = Local?.TryCallAll(_name, [call]) is { } local
                     ? (await calls.WaitAsync(local).WaitAsync(cancellationToken))[0]
                     : await Commands.CallAsync(call, cancellationToken);
-                var submitted = outcome.Answer is PackedAnswer packed ? packed.Unpack() : outcome.As<Submitted>();
+                var submitted = outcome.As<Submitted>();
                 Times?.Note(_name, submitted.Time);
                 return submitted.Results;
             }

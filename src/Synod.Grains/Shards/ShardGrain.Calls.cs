@@ -75,19 +75,7 @@ internal sealed partial class ShardGrain
         return new(results);
     }
 
-    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls)
-    {
-        var outcomes = await MakeAllAsync(calls);
-        for (var i = 0; i < calls.Length; i++)
-        {
-            if (outcomes[i].Answer is Submitted whole && PackedAnswer.TryPack(whole) is { } packed)
-            {
-                outcomes[i] = new CallOutcome(packed, null);
-            }
-        }
-
-        return new(outcomes);
-    }
+    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls) => new(await MakeAllAsync(calls));
 
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
         AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);

@@ -84,14 +84,13 @@ public class GatheredCallTests(SharedClusters clusters)
 
     [Theory]
     [OnEachStore]
-    public async Task A_new_transaction_is_packed(StoreKind store)
+    public async Task A_new_payment_comes_back_with_its_transaction(StoreKind store)
     {
         var cluster = await clusters.OpenBankAsync(store);
 
         var outcomes = await SendAsync(cluster, [Submit(Pay("new", "world", "a", 1))]);
 
-        var unpacked = Assert.Single(outcomes[0].As<PackedAnswer>().Unpack().Results);
-        Assert.Equal("new", Assert.IsType<CommandResult.Done>(unpacked).Transaction!.Creation.Id.Value);
+        Assert.Equal("new", Done(outcomes[0]).Transaction!.Creation.Id.Value);
     }
 
     [Theory]
@@ -111,8 +110,7 @@ public class GatheredCallTests(SharedClusters clusters)
 
     private static CommandResult.Done Done(CallOutcome outcome) => Assert.IsType<CommandResult.Done>(Assert.Single(ResultsOf(outcome)));
 
-    private static IReadOnlyList<CommandResult> ResultsOf(CallOutcome outcome) =>
-        (outcome.Answer is PackedAnswer packed ? packed.Unpack() : outcome.As<Submitted>()).Results;
+    private static IReadOnlyList<CommandResult> ResultsOf(CallOutcome outcome) => outcome.As<Submitted>().Results;
 
     private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, ShardCall[] calls) =>
         (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls)).Value;
