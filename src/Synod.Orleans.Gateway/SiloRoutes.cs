@@ -48,9 +48,9 @@ internal static class SiloRoutes
             session = new ConsoleSession(login, new WebPageGuard(app.Configuration, new GatewayOptions()), options.SignOutPath);
             session.Map(all.MapGroup(Home));
             ((IEndpointConventionBuilder)all).Finally(ApplicationLogin.ReplaceFallbackPolicy);
-            RouteCallers.Use(app, login, all);
         }
 
+        RouteCallers.Use(app, login, all);
         foreach (var path in ApiPaths.Concat(app.Services.GetService<IGatewayAdditions>()?.RootPaths ?? []))
         {
             // The order lets a route of the application win.

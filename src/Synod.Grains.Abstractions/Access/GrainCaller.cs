@@ -17,7 +17,7 @@ public sealed class GrainCaller
 
     /// <summary>
     /// The caller that began the current chain of grain calls. It is null if none is known: in timers, reminders, events and
-    /// <c>OnActivateAsync</c>, behind an anonymous request, and for a client app of a store without keys.
+    /// <c>OnActivateAsync</c>, behind a route with <c>CallGrainsAsApplication</c>, and for a client app of a store without keys.
     /// </summary>
     /// <remarks>Only silos set it. It is not part of Orleans' request context, so streams do not carry it.</remarks>
     public static GrainCaller? Current => CurrentCaller.Value;
@@ -35,8 +35,8 @@ public sealed class GrainCaller
     public AuthorId Author { get; }
 
     /// <summary>
-    /// A signed-in user whom the application's function does not describe. Without a caller, a grain would take the call for one of the
-    /// application's own.
+    /// A user who is anonymous, or whom the application's function does not describe. Without a caller, a grain would take the call for one
+    /// of the application's own.
     /// </summary>
     internal static GrainCaller UnknownUser { get; } = new("", isUser: true, [], AuthorId.None);
 

@@ -52,7 +52,8 @@ public sealed class OwnSiloCallerTests : IDisposable
 
         Assert.Equal("user 'ada' may bank/read", (await host.SendAsync("GET /caller", ada)).Text);
         Assert.Equal("user 'bob' may ", (await host.SendAsync("GET /caller", await host.CookieAsync("bob"))).Text);
-        Assert.Equal("nobody", (await host.SendAsync("GET /caller")).Text);
+        Assert.Equal(Unknown, (await host.SendAsync("GET /caller")).Text);
+        Assert.Equal("nobody", (await host.SendAsync("GET /callback")).Text);
         Assert.Equal(Unknown, (await host.SendAsync("GET /caller", await host.CookieAsync("stranger", "administer"))).Text);
 
         // The route admits this user, but the fallback policy does not.
@@ -68,6 +69,9 @@ public sealed class OwnSiloCallerTests : IDisposable
         static void MapRoutes(WebApplication app)
         {
             app.MapGet("/caller", (IGrainFactory grains) => grains.GetGrain<IClerk>("front").AskAsync("back")).AllowAnonymous();
+            app.MapGet("/callback", (IGrainFactory grains) => grains.GetGrain<IClerk>("front").DescribeCallerAsync())
+                .AllowAnonymous()
+                .CallGrainsAsApplication();
             app.MapGet("/by-token", (IGrainFactory grains) => grains.GetGrain<IClerk>("front").DescribeCallerAsync())
                 .RequireAuthorization(users => users.AddAuthenticationSchemes(LoginHost.Tokens).RequireAuthenticatedUser());
             app.MapGet("/pay", (IGrainFactory grains) => grains.GetGrain<IClerk>("bank/till").PayAsync("t-1", "t-2"));
