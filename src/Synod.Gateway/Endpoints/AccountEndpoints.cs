@@ -179,7 +179,7 @@ internal static class AccountEndpoints
         }
 
         var (views, list) = await call.ReadAccountsAsync(name, ids, past, call.Query.KnownAsGiven);
-        var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds));
+        var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds) { Legs = view.Legs });
         return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, CsvTables.Accounts, listed) : Answers.Json(list);
     }
 
@@ -193,7 +193,7 @@ internal static class AccountEndpoints
         {
             // Holds and reservations that other shards decide can change without a new block here, so the ETag does not cover them.
             var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits.MinBy(limit => limit.ResetsAt.Microseconds)?.ResetsAt);
-            return known is not null && view.Holds.Count + view.Reserved.Count == 0 ? known : Answers.Json(ResponseMapper.Of(view));
+            return known is not null && view is { Holds: [], Legs: null } ? known : Answers.Json(ResponseMapper.Of(view));
         }
 
         return new ProblemAnswer(NotFoundProblems.Account(name, account, isPast: question.AsOf is not null));

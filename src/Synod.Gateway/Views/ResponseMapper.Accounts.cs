@@ -13,7 +13,7 @@ internal static partial class ResponseMapper
         return new AccountDetails(
             account.Id, account.Asset, account.NormalSide, account.Overdraft, view.Metadata, SaltOf(view.MetadataSalt), view.OpenedAt,
             totals.DebitsPosted, totals.CreditsPosted, totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide),
-            HeldOf(account.Id, view.Holds), Of(view.Seen))
+            Of(view.SumHeld()), Of(view.Seen))
         {
             Status = account.Status,
             Revision = account.Revision,
@@ -28,7 +28,7 @@ internal static partial class ResponseMapper
         var totals = listed.Account.Totals;
         return new AccountSummary(
             account.Id, account.Asset, account.NormalSide, account.Overdraft, totals.DebitsPosted, totals.CreditsPosted,
-            totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide), HeldOf(account.Id, listed.Holds))
+            totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide), Of(listed.SumHeld()))
         {
             Status = account.Status,
             Metadata = listed.Metadata,
@@ -102,11 +102,7 @@ internal static partial class ResponseMapper
     private static GrantDetails Of(Grant grant) =>
         new(grant.Transaction, grant.ExpiresAt, grant.Left, grant.Reserved) { OriginalExpiresAt = grant.OriginalExpiresAt };
 
-    private static HeldAmounts HeldOf(AccountId account, IReadOnlyList<Hold> holds)
-    {
-        var held = holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, account));
-        return new HeldAmounts(new Amount(held.Debits), new Amount(held.Credits));
-    }
+    private static HeldAmounts Of(Held held) => new(new Amount(held.Debits), new Amount(held.Credits));
 
     private static BigInteger Difference(Amount before, Amount after) => (BigInteger)after.Value - before.Value;
 }

@@ -9,7 +9,7 @@ internal record struct OpenAccountSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
-    bool PastOverdraft, Formula[]? Formulas, ulong[]? Reserved, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
+    bool PastOverdraft, Formula[]? Formulas, NewestLeg[]? CheckedLegs, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
     TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor,
     Transfer[]? TransfersPastLimits);
 
@@ -105,7 +105,7 @@ internal sealed class CommandConverters :
             EffectiveAt = surrogate.EffectiveAt,
             PastOverdraft = surrogate.PastOverdraft,
             Formulas = surrogate.Formulas is { } formulas ? new ValueList<Formula>(formulas) : null,
-            Reserved = surrogate.Reserved is { } reserved ? new ValueList<ulong>(reserved) : null,
+            CheckedLegs = surrogate.CheckedLegs is { } legs ? new ValueList<NewestLeg>(legs) : null,
             Total = surrogate.Total,
             Bounds = surrogate.Bounds,
             Expiries = surrogate.Granting?.Expiries,
@@ -120,7 +120,7 @@ internal sealed class CommandConverters :
         Transfer[] transfers = [.. value.Transfers];
         return new SubmitTransactionSurrogate(
             value.Id, transfers, value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft,
-            value.Formulas?.ToArray(), value.Reserved?.ToArray(), value.Total, value.Bounds?.ToArray(),
+            value.Formulas?.ToArray(), value.CheckedLegs?.ToArray(), value.Total, value.Bounds?.ToArray(),
             value.Expiries is { } expiries ? new(transfers, [.. expiries]) : null, value.Replaces, Successor: null, value.PastFreeze,
             value.IfRemaining?.ToArray(), ConditionalSuccessor: null, value.PastLimits ? transfers : null);
     }

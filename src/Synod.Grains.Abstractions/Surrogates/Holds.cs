@@ -9,12 +9,15 @@ internal record struct HoldSurrogate(
 /// <param name="Posted">Null if it is not committed.</param>
 /// <param name="EffectiveAt">Null if it is not committed.</param>
 /// <param name="Part">Null if it is not committed, or not posted in parts.</param>
+/// <param name="LaterParts">Null for none.</param>
+/// <param name="AsOf">0 if it is not pending.</param>
 [GenerateSerializer, Immutable, Alias("synod.HoldDecision")]
 internal record struct HoldDecisionSurrogate(
-    HoldOutcome Outcome, EntryReference Decision, Transfer[]? Posted, Timestamp? EffectiveAt, CapturedPart? Part);
+    HoldOutcome Outcome, EntryReference Decision, Transfer[]? Posted, Timestamp? EffectiveAt, CapturedPart? Part,
+    HoldDecision[]? LaterParts, ulong AsOf);
 
 [GenerateSerializer, Immutable, Alias("synod.CapturedPart")]
-internal record struct CapturedPartSurrogate(TransactionId Id, bool IsLast);
+internal record struct CapturedPartSurrogate(TransactionId Id, bool IsLast, ulong? Previous);
 
 /// <param name="View">Null if the account does not exist.</param>
 /// <param name="LastEntry">The last entry that changed it.</param>
@@ -46,14 +49,18 @@ internal sealed class HoldConverters :
     {
         EffectiveAt = surrogate.EffectiveAt,
         Part = surrogate.Part,
+        LaterParts = surrogate.LaterParts ?? [],
+        AsOf = surrogate.AsOf,
     };
 
-    public HoldDecisionSurrogate ConvertToSurrogate(in HoldDecision value) =>
-        new(value.Outcome, value.Decision, value.Posted?.ToArray(), value.EffectiveAt, value.Part);
+    public HoldDecisionSurrogate ConvertToSurrogate(in HoldDecision value) => new(
+        value.Outcome, value.Decision, value.Posted?.ToArray(), value.EffectiveAt, value.Part,
+        value.LaterParts.Count == 0 ? null : [.. value.LaterParts], value.AsOf);
 
-    public CapturedPart ConvertFromSurrogate(in CapturedPartSurrogate surrogate) => new(surrogate.Id, surrogate.IsLast);
+    public CapturedPart ConvertFromSurrogate(in CapturedPartSurrogate surrogate) =>
+        new(surrogate.Id, surrogate.IsLast) { Previous = surrogate.Previous };
 
-    public CapturedPartSurrogate ConvertToSurrogate(in CapturedPart value) => new(value.Id, value.IsLast);
+    public CapturedPartSurrogate ConvertToSurrogate(in CapturedPart value) => new(value.Id, value.IsLast, value.Previous);
 
     public AccountVersion ConvertFromSurrogate(in AccountVersionSurrogate surrogate) => new(surrogate.View, surrogate.LastEntry);
 

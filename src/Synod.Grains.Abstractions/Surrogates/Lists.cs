@@ -15,7 +15,7 @@ internal record struct AccountListSurrogate(ListedAccount[] Accounts, AccountId?
 
 [GenerateSerializer, Immutable, Alias("synod.ListedAccount")]
 internal record struct ListedAccountSurrogate(
-    int Shard, Account Account, Hold[]? Holds, Metadata? Metadata, DebitLimitUsage[]? DebitLimits);
+    int Shard, Account Account, Hold[]? Holds, Metadata? Metadata, DebitLimitUsage[]? DebitLimits, LegSummary? Legs);
 
 [GenerateSerializer, Immutable, Alias("synod.AccountSum")]
 internal record struct AccountSumSurrogate(string Group, Asset Asset, long Accounts, byte[] Debits, byte[] Credits, byte[]? Opening);
@@ -93,10 +93,11 @@ internal sealed class ListConverters :
         {
             Metadata = surrogate.Metadata,
             DebitLimits = surrogate.DebitLimits,
+            Legs = surrogate.Legs,
         };
 
     public ListedAccountSurrogate ConvertToSurrogate(in ListedAccount value) =>
-        new(value.Shard, value.Account, HoldConverters.Sent(value.Holds), value.Metadata, value.DebitLimits?.ToArray());
+        new(value.Shard, value.Account, HoldConverters.Sent(value.Holds), value.Metadata, value.DebitLimits?.ToArray(), value.Legs);
 
     public AccountSum ConvertFromSurrogate(in AccountSumSurrogate surrogate) => new(
         surrogate.Group, surrogate.Asset, surrogate.Accounts, new BigInteger(surrogate.Debits), new BigInteger(surrogate.Credits))

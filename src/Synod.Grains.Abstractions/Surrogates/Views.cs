@@ -32,11 +32,11 @@ internal record struct AccountChangeSurrogate(int Revision, ulong Index, ulong M
 [GenerateSerializer, Immutable, Alias("synod.AccountView")]
 internal record struct AccountViewSurrogate(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, byte[]? MetadataSalt, Seen Seen, Hold[]? Holds,
-    Hold[]? Reserved, Grant[]? Grants, DebitLimitUsage[]? DebitLimits);
+    LegSummary? Legs, Grant[]? Grants, DebitLimitUsage[]? DebitLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.StatementPage")]
 internal record struct StatementPageSurrogate(
-    Account Account, StatementEntry[] Lines, ulong? Next, Seen Seen, Hold[]? Holds, Totals? Opening, Totals? Closing);
+    Account Account, StatementEntry[] Lines, ulong? Next, Seen Seen, Hold[]? Holds, Totals? Opening, Totals? Closing, LegSummary? Legs);
 
 [GenerateSerializer, Immutable, Alias("synod.Past")]
 internal record struct PastSurrogate(Timestamp Before, ShardCut[] Known);
@@ -159,26 +159,27 @@ internal sealed class ViewConverters :
         surrogate.MetadataSalt is { } salt ? salt : default(ReadOnlyMemory<byte>?), surrogate.Seen)
     {
         Holds = surrogate.Holds ?? [],
-        Reserved = surrogate.Reserved ?? [],
+        Legs = surrogate.Legs,
         Grants = surrogate.Grants ?? [],
         DebitLimits = surrogate.DebitLimits ?? [],
     };
 
     public AccountViewSurrogate ConvertToSurrogate(in AccountView value) => new(
         value.Account, value.OpenedAt, value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, HoldConverters.Sent(value.Holds),
-        HoldConverters.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants],
+        value.Legs, value.Grants.Count == 0 ? null : [.. value.Grants],
         value.DebitLimits.Count == 0 ? null : [.. value.DebitLimits]);
 
     public StatementPage ConvertFromSurrogate(in StatementPageSurrogate surrogate) =>
         new(surrogate.Account, surrogate.Lines, surrogate.Next, surrogate.Seen)
         {
             Holds = surrogate.Holds ?? [],
+            Legs = surrogate.Legs,
             Period = surrogate is { Opening: { } opening, Closing: { } closing } ? new StatementPeriod(opening, closing) : null,
         };
 
     public StatementPageSurrogate ConvertToSurrogate(in StatementPage value) => new(
         value.Account, [.. value.Lines], value.Next, value.Seen, HoldConverters.Sent(value.Holds), value.Period?.Opening,
-        value.Period?.Closing);
+        value.Period?.Closing, value.Legs);
 
     public Past ConvertFromSurrogate(in PastSurrogate surrogate) => new(surrogate.Before, surrogate.Known);
 

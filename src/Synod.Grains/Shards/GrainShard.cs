@@ -96,14 +96,8 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
         AskAsync(shard => shard.SettingsAsync(cancellationToken), cancellationToken);
 
-    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.HoldsOfAsync(accounts, cancellationToken), cancellationToken);
-
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         AskAsync(shard => shard.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.HoldsAsync(cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>

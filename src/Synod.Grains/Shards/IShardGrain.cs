@@ -65,14 +65,8 @@ internal interface IShardGrain : IGrainWithStringKey
     [Alias("settings")]
     Task<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken);
 
-    [Alias("holds-of")]
-    Task<IReadOnlyList<Hold>> HoldsOfAsync([Immutable] IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
-
     [Alias("hold")]
     Task<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken);
-
-    [Alias("holds")]
-    Task<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken);
 
     [Alias("decisions")]
     Task<IReadOnlyList<HoldDecision>> DecisionsAsync(

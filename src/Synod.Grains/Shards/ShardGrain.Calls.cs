@@ -121,14 +121,8 @@ internal sealed partial class ShardGrain
     public Task<ulong> ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
         HeightAfterAsync(s => s.ReachAsync(time, cancellationToken), cancellationToken);
 
-    public Task<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.HoldsOfAsync(accounts, cancellationToken), cancellationToken);
-
     public Task<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         AnswerAsync(s => s.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.HoldsAsync(cancellationToken), cancellationToken);
 
     public Task<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>

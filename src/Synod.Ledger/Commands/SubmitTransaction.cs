@@ -112,10 +112,10 @@ public sealed record SubmitTransaction(
     internal bool ReadsBalances => Total is not null || Bounds is not null || Formulas is not null;
 
     /// <summary>
-    /// The positions of those holds on the accounts that it reads which belong to pending transactions. The ledger sets this for its
-    /// shards; clients do not.
+    /// For accounts that it reads, the newest of their holds that are all known to belong to pending transactions. The ledger sets this for
+    /// its shards; clients do not.
     /// </summary>
-    public ValueList<ulong>? Reserved { get; init; }
+    public ValueList<NewestLeg>? CheckedLegs { get; init; }
 
     /// <summary>The accounts whose balances its formulas and bounds read. They have to be on one shard, which decides it.</summary>
     public IEnumerable<AccountId> AccountsRead() =>

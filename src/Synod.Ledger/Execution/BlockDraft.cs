@@ -263,10 +263,10 @@ public sealed partial class BlockDraft
     /// <summary>A setting as it is after the block's entries so far; null if there is none of that name.</summary>
     public Setting? FindSetting(string name) => Overlay.Settings.GetValueOrDefault(name);
 
-    /// <summary>An account as it is after the block's entries so far, with its holds.</summary>
+    /// <summary>An account as it is after the block's entries so far, with the sum of its holds.</summary>
     /// <exception cref="ArgumentException">The shard has no such account.</exception>
-    public (Account Account, IReadOnlyList<Hold> Holds) AccountOf(AccountId id) =>
-        (Overlay.Existing(id), Overlay.Holds.Of(Overlay.Accounts.FindNumber(id)).ToArray());
+    public (Account Account, Held Held) AccountOf(AccountId id) =>
+        (Overlay.Existing(id), Overlay.Holds.HeldOf(Overlay.Accounts.FindNumber(id)));
 
     /// <summary>Says why the block has its <see cref="StoreFormat"/>, for the log.</summary>
     public string DescribeFormat()

@@ -18,6 +18,12 @@ internal readonly ref partial struct CommandDecider
 
     private Decision Decide(CommitHold commit)
     {
+        // Several parts are sent together. If an earlier one was lost, posting this one would skip it permanently.
+        if (commit.Part?.Previous is { } previous && overlay.Holds.TryGet(commit.Id, out var hold) && hold.LastCapture != previous)
+        {
+            return Decision.Refused(Refusals.NotPending(commit.Id));
+        }
+
         var capture = commit.Part is { } part ? new Capture(commit.Id, part.IsLast, null) : null;
         var entry = new HoldCommitted(Time, commit.Part?.Id ?? commit.Id, commit.Position, commit.Decision, commit.Transfers)
         {

@@ -79,9 +79,8 @@ internal readonly ref partial struct CommandDecider
 
         // Another shard may already have decided a hold, and the balance must include it. So holds are settled first, except known
         // reservations.
-        return overlay.Holds.Of(overlay.Accounts.FindNumber(id)).Any(hold => submit.Reserved?.Contains(hold.Position) != true)
-            ? Refusals.Unsettled(id)
-            : null;
+        var checkedBefore = submit.CheckedLegs?.Where(leg => leg.Account == id).Max(leg => (ulong?)leg.Position + 1) ?? 0;
+        return overlay.Holds.HasFrom(overlay.Accounts.FindNumber(id), checkedBefore) ? Refusals.Unsettled(id) : null;
     }
 
     private AccountId? FindMissing(AccountId id) =>

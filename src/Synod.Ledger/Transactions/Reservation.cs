@@ -90,4 +90,8 @@ public sealed record Capture(TransactionId Reservation, bool IsLast, ulong? Prev
 /// <summary>A part of a reservation that its home has posted, for a participant.</summary>
 /// <param name="Id">The part's transaction.</param>
 /// <param name="IsLast">True if nothing of the reservation is left.</param>
-public readonly record struct CapturedPart(TransactionId Id, bool IsLast);
+public readonly record struct CapturedPart(TransactionId Id, bool IsLast)
+{
+    /// <summary>Position in the home's tree of the part before it, which the participant must have posted; null for the first.</summary>
+    public ulong? Previous { get; init; }
+}

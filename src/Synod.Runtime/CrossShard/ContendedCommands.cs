@@ -83,9 +83,9 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
 
         if (item.Doubted!.Code == RefusalCode.Unsettled)
         {
-            // Only the legs of pending transactions are left. The command lists them, so that the shard no longer waits for them.
-            ulong[] reserved = [.. _accounts.Values.SelectMany(account => account.ReservedOn(shard)).Distinct().Order()];
-            item.Command = (SubmitTransaction)item.Command with { Reserved = new(reserved) };
+            // Only the legs of pending transactions are left. The command says so, and the shard no longer waits for them.
+            var legs = new ValueList<NewestLeg>([.. _accounts.Values.SelectMany(account => account.CheckedLegs)]);
+            item.Command = (SubmitTransaction)item.Command with { CheckedLegs = legs };
             return true;
         }
 

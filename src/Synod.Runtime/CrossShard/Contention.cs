@@ -5,21 +5,20 @@ namespace Synod.Runtime;
 /// aside for cross-shard transactions. Those legs may yet free or bring the missing funds. So the refusal is final only once it is certain
 /// that no prepared leg made a difference (docs/internals/cross-shard.md).
 /// </summary>
-/// <param name="resolver">Asks the coordinator shards for the outcome of prepared legs.</param>
+/// <param name="reconciler">Asks the coordinator shards for the outcome of prepared legs.</param>
 /// <param name="timeout">How long to try.</param>
-internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimeProvider time)
+internal sealed class Contention(LegReconciler reconciler, TimeSpan timeout, TimeProvider time)
 {
     private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(80);
     private readonly long _start = time.GetTimestamp();
-    private readonly HashSet<(int Shard, ulong Position)> _reserved = [];
+    private readonly Dictionary<AccountId, ulong> _checked = [];
     private TimeSpan _pause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// Returns the entry positions of the shard's prepared legs (its parts of cross-shard transactions) that are known to belong to open
-    /// pending transactions. A command does not wait for those legs.
+    /// The accounts whose prepared legs (parts of cross-shard transactions) were all found to belong to open pending transactions, each
+    /// with its newest leg at that time. A command does not wait for those legs.
     /// </summary>
-    public ValueList<ulong> ReservedOn(IShard shard) =>
-        new([.. _reserved.Where(hold => hold.Shard == shard.Key.Number).Select(hold => hold.Position).Order()]);
+    public ValueList<NewestLeg> CheckedLegs => new([.. _checked.Select(one => new NewestLeg(one.Key, one.Value))]);
 
     /// <summary>True once there is no more time to try.</summary>
     public bool IsOver => time.GetElapsedTime(_start) > timeout;
@@ -44,18 +43,27 @@ internal sealed class Contention(HoldResolver resolver, TimeSpan timeout, TimePr
             return null;
         }
 
-        var holds = await shard.HoldsOfAsync([account], cancellationToken);
-        var open = await resolver.ResolveAsync(shard, holds, cancellationToken);
+        var (listed, open) = await reconciler.ReconcileAsync(shard, [account], cancellationToken);
         if (open.Settled > 0 || open.Undecided.Count > 0)
         {
             return open.Settled > 0 ? [] : open.Undecided;
         }
 
+        if (listed.Newest is not { } newest)
+        {
+            return [];
+        }
+
         // All amounts that are still set aside on the account (its legs) belong to pending cross-shard transactions. The refusal is final
         // only if every such leg was already seen at the previous try. A new leg may have been created after the refusal, and then does not
         // explain it.
-        var areNew = open.Reserved.Count(h => _reserved.Add((shard.Key.Number, h.Position)));
-        return areNew > 0 || holds.Count == 0 ? [] : null;
+        if (_checked.TryGetValue(account, out var known) && newest <= known)
+        {
+            return null;
+        }
+
+        _checked[account] = newest;
+        return [];
     }
 
     /// <summary>Waits until the cross-shard transactions that may have caused a refusal are decided, or the timeout has passed.</summary>

@@ -10,6 +10,12 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     // get a block of their own, since they would delay the clients of that next block.
     private const int MaxRiders = 16;
 
+    // The pause before a read is repeated because an account has more undecided legs than a read lists.
+    private static readonly TimeSpan CrowdedPause = TimeSpan.FromMilliseconds(50);
+
+    private LegReconciler? _reconciler;
+    private ReservationFollower? _follower;
+
     /// <summary>The shards, in the order of their numbers.</summary>
     public IReadOnlyList<IShard> Shards => shards;
 
@@ -21,6 +27,12 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// accordingly.
     /// </summary>
     public HoldResolver Resolver { get; } = new(shards, options.HoldTimeout);
+
+    /// <summary>Brings all prepared legs of some accounts up to date.</summary>
+    public LegReconciler Reconciler => LazyInitializer.EnsureInitialized(ref _reconciler, () => new(shards, Resolver));
+
+    /// <summary>Tells the participants of changes to pending transactions.</summary>
+    public ReservationFollower Follower => LazyInitializer.EnsureInitialized(ref _follower, () => new(this));
 
     /// <summary>Limits how much of the time the shards are paused for reads of consistent sums across shards.</summary>
     public PauseBudget Pauses { get; } = new(time);
@@ -48,7 +60,7 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>
     /// Creates the retry state for a command that may be refused because of funds set aside for cross-shard transactions.
     /// </summary>
-    public Contention NewContention() => new(Resolver, options.SubmitTimeout, time);
+    public Contention NewContention() => new(Reconciler, options.SubmitTimeout, time);
 
     /// <summary>Returns the head of each shard. Each shard confirms its leadership first, so no head is older than this call.</summary>
     public async Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) => await Task.WhenAll(shards.Select(async shard =>
@@ -78,40 +90,37 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// part (its prepared leg) yet. After the read, the coordinator shards are asked about the prepared legs that it saw. If none of them
     /// is decided, the result stands. Otherwise the decided legs are committed or released, and the read is repeated.
     /// </summary>
-    /// <returns>The read's result, and the prepared legs that belonged to open pending transactions throughout the read.</returns>
+    /// <returns>The read's result. Its marked legs belonged to open pending transactions throughout the read.</returns>
     /// <exception cref="UnavailableException">New decisions keep invalidating the read, or a shard does not answer.</exception>
-    public async ValueTask<(T Answer, IReadOnlySet<(int Shard, ulong Position)> Reserved)> ReadAsync<T>(
-        Func<ValueTask<T>> read, Func<T, IEnumerable<(IShard Shard, IReadOnlyList<Hold> Holds)>> heldIn,
-        CancellationToken cancellationToken)
+    public async ValueTask<T> ReadAsync<T>(
+        Func<ValueTask<T>> read, Func<T, IEnumerable<SeenLegs?>> legsIn, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var reserved = new HashSet<(int Shard, ulong Position)>();
+        var crowdedReads = 0;
         while (true)
         {
             var answer = await read();
+            var seen = legsIn(answer).OfType<SeenLegs>().ToArray();
             var hasChanged = false;
-            foreach (var (shard, holds) in heldIn(answer))
+            foreach (var shard in seen.GroupBy(legs => legs.Shard))
             {
-                if (holds.Count > 0)
-                {
-                    var open = await Resolver.ResolveAsync(shard, holds, cancellationToken);
-
-                    // Also repeat the read if a transaction is newly found to be pending. It may have become pending only after the read,
-                    // and after another decision that the read missed.
-                    var known = reserved.Count;
-                    reserved.UnionWith(open.Reserved.Select(h => (shard.Key.Number, h.Position)));
-                    hasChanged |= open.Settled > 0 || reserved.Count > known;
-                }
+                hasChanged |= await Reconciler.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken);
             }
 
             if (!hasChanged)
             {
-                return (answer, reserved);
+                return answer;
             }
 
             if (time.GetElapsedTime(start) > Patience)
             {
                 throw TooBusy;
+            }
+
+            // If a second read cannot list the unmarked legs either, many are undecided. Wait for their decisions or their timeout.
+            if (Array.Exists(seen, legs => legs.Summary.HasMore) && ++crowdedReads > 1)
+            {
+                await Task.Delay(CrowdedPause, time, cancellationToken);
             }
         }
     }

@@ -152,8 +152,8 @@ internal sealed class CrossShardTransaction(
         var ids = _formulas.Select(formula => formula.Of).Distinct().ToArray();
         var views = _total is null
             ? await ReadAsync()
-            : (await ledger.ReadAsync(ReadAsync, read => read.Select(view => (home, view.Holds)), CancellationToken.None)).Answer;
-        var known = views.ToDictionary(view => view.Account.Id, view => (view.Account, HeldOf(view)));
+            : await ledger.ReadAsync(ReadAsync, read => read.Select(SeenLegs.Of), CancellationToken.None);
+        var known = views.ToDictionary(view => view.Account.Id, view => (view.Account, view.SumHeld()));
         if (known.Count < ids.Length)
         {
             var chart = await home.AskAsync(new FindChart(), CancellationToken.None);
@@ -170,9 +170,6 @@ internal sealed class CrossShardTransaction(
 
         async ValueTask<AccountView[]> ReadAsync() =>
             [.. (await home.ReadAccountsAsync(ids, CancellationToken.None)).Select(account => account.View).OfType<AccountView>()];
-
-        static Held HeldOf(AccountView view) =>
-            view.Holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, view.Account.Id));
     }
 
     /// <summary>
@@ -324,7 +321,7 @@ internal sealed class CrossShardTransaction(
         if (found is null && why.Code == RefusalCode.Unsettled)
         {
             // All amounts that are still set aside on the account (its legs) belong to pending cross-shard transactions. The next request
-            // for a decision lists those legs, so that the coordinator shard no longer waits for them.
+            // for a decision says so, so that the coordinator shard no longer waits for them.
             return (true, null);
         }
 
@@ -524,7 +521,7 @@ internal sealed class CrossShardTransaction(
 
     private DecideTransaction Decide(Agreement agreement) => !DependsOnBalances
         ? new DecideTransaction(command, agreement)
-        : new DecideTransaction((SubmitTransaction)command with { Reserved = _contention.ReservedOn(home) }, agreement)
+        : new DecideTransaction((SubmitTransaction)command with { CheckedLegs = _contention.CheckedLegs }, agreement)
         {
             Estimates = _formulas is null ? null : new ValueList<Amount>([.. Estimated.Select(transfer => transfer.Amount)]),
         };

@@ -12,13 +12,16 @@ namespace Synod.Runtime;
 /// <param name="log">Logs unexpected errors.</param>
 internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, ShardOptions options, TimeProvider time, ILogger log)
 {
-    // The longest interval, in rounds, between two checks of one leg (this shard's part of a cross-shard transaction). A pending
-    // transaction may last for years, so the interval for its leg doubles after each check, up to this limit.
+    // The longest interval, in rounds, between two checks of a coordinator shard's changes, or of a refused leg. Pending
+    // transactions may last for years, so the interval doubles after each check that finds no change, up to this limit.
     private const int MaxRoundsBetweenChecks = 16;
 
-    // The shard's prepared legs (its parts of cross-shard transactions), keyed by their entries' positions. A leg's age is measured with
+    // The shard's unmarked legs (its parts of cross-shard transactions), keyed by their entries' positions. A leg's age is measured with
     // the local clock, since its block's time may come from another clock that is ahead.
     private Dictionary<ulong, Watch> _watched = [];
+
+    // The coordinator shards of the marked legs, by their numbers.
+    private Dictionary<int, Watch> _homes = [];
     private string? _failure;
 
     /// <summary>Runs until it is cancelled.</summary>
@@ -59,9 +62,9 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
 
     private async Task CheckHoldsAsync(CancellationToken cancellationToken)
     {
-        var holds = await shard.HoldsAsync(cancellationToken);
-        _watched = holds.ToDictionary(
-            h => h.Position, h => _watched.TryGetValue(h.Position, out var watch) ? watch : new Watch(time.GetTimestamp()));
+        var (holds, cursors, _, _) = await shard.AskAsync(new ListLegs(null, ulong.MaxValue, int.MaxValue), cancellationToken);
+        _homes = cursors.ToDictionary(cursor => cursor.Home, cursor => _homes.GetValueOrDefault(cursor.Home) ?? NewWatch());
+        _watched = holds.ToDictionary(h => h.Position, h => _watched.GetValueOrDefault(h.Position) ?? NewWatch());
 
         // Legs (parts of cross-shard transactions) that are new since the last round are not checked yet, since they are probably still
         // being decided.
@@ -70,15 +73,27 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         // Each coordinator shard is asked separately, so that the failure of one does not keep the others from being asked.
         foreach (var home in due.GroupBy(h => h.Home))
         {
-            await TryAsync(
-                async () =>
-                {
-                    foreach (var holds in home.Chunk(HoldResolver.HoldsAtOnce))
-                    {
-                        await ResolveAsync(holds, cancellationToken);
-                    }
-                },
-                cancellationToken);
+            await TryAsync(() => ResolveAsync([.. home], cancellationToken), cancellationToken);
+        }
+
+        foreach (var cursor in cursors.Where(cursor => _homes[cursor.Home].IsDue()))
+        {
+            await TryAsync(() => AdvanceAsync(cursor, cancellationToken), cancellationToken);
+        }
+    }
+
+    private Watch NewWatch() => new(time.GetTimestamp());
+
+    // The legs that this unmarks are resolved in a later round.
+    private async Task AdvanceAsync(HomeCursor cursor, CancellationToken cancellationToken)
+    {
+        if ((await ledger.Reconciler.AdvanceAsync(shard, cursor, accounts: null, cancellationToken)).AffectsRead)
+        {
+            _homes[cursor.Home].Hurry();
+        }
+        else
+        {
+            _homes[cursor.Home].WaitLonger();
         }
     }
 
@@ -86,9 +101,10 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
     {
         var open = await ledger.Resolver.ResolveAsync(
             shard, holds, h => time.GetElapsedTime(_watched[h.Position].Since) > options.HoldTimeout, cancellationToken);
-        foreach (var hold in open.Reserved)
+        if (open.Reserved is [var reserved, ..])
         {
-            _watched[hold.Position].WaitLonger();
+            // A new pending transaction may expire soon.
+            _homes.GetValueOrDefault(reserved.Home)?.Hurry();
         }
 
         foreach (var hold in holds.Where(hold => open.Refused.ContainsKey(hold.Position)))
@@ -117,8 +133,14 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         /// </summary>
         public string? Trouble { get; set; }
 
-        /// <summary>Counts down one round, and returns true if the leg's coordinator shard should be asked in this round.</summary>
+        /// <summary>Counts down one round, and returns true if the coordinator shard should be asked in this round.</summary>
         public bool IsDue() => --_left <= 0;
+
+        public void Hurry()
+        {
+            _wait = 1;
+            _left = 1;
+        }
 
         public void WaitLonger()
         {

@@ -1,5 +1,3 @@
-using System.Collections.ObjectModel;
-
 namespace Synod.Runtime;
 
 /// <summary>
@@ -41,7 +39,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     {
         if (holds.Count == 0)
         {
-            return new OpenHolds(0, [], [], ReadOnlyDictionary<ulong, Refusal>.Empty);
+            return new OpenHolds();
         }
 
         // Measure the legs' age with the participant's clock, since their timestamps come from that clock.
@@ -50,43 +48,61 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
     }
 
     /// <summary>
-    /// Commits or releases the decided legs (a shard's parts of cross-shard transactions), and aborts the undecided ones for which
-    /// <paramref name="isOverdue"/> is true.
+    /// Commits or releases the decided legs (a shard's parts of cross-shard transactions), marks those of pending transactions, and aborts
+    /// the undecided ones for which <paramref name="isOverdue"/> is true.
     /// </summary>
     public async Task<OpenHolds> ResolveAsync(
         IShard participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
     {
-        var settled = 0;
-        var undecided = new List<Hold>();
-        var reserved = new List<Hold>();
-        var refused = new Dictionary<ulong, Refusal>();
-        while (holds.Count > 0)
+        var open = new OpenHolds();
+        foreach (var chunk in holds.Chunk(HoldsAtOnce))
         {
-            var groups = holds.GroupBy(h => h.Home).ToArray();
-            var answers = await Task.WhenAll(groups.Select(g =>
-                AskAsync(shards[g.Key], participant.Key.Number, [.. g], isOverdue, cancellationToken)));
-            var asked = groups.SelectMany(g => g).Zip(answers.SelectMany(a => a)).ToArray();
-            Command[] commands = [.. asked.Select(a => CommandFor(a.First, a.Second)).OfType<Command>()];
-            var refusals = await SubmitAsync(participant, commands, cancellationToken);
-            settled += commands.Length - refusals.Count;
-            refusals.ForEach(refusal => refused[refusal.Position] = refusal.Why);
-            undecided.AddRange(Of(asked, HoldOutcome.Undecided));
-            reserved.AddRange(Of(asked, HoldOutcome.Reserved));
-
-            // For a pending transaction that is posted in parts, the coordinator shard reports one part at a time. So ask again, until the
-            // last part is reached or the participant refuses a part.
-            holds =
-            [
-                .. from a in asked
-                   where a.Second.Part is { IsLast: false } && !refused.ContainsKey(a.First.Position)
-                   select a.First with { LastCapture = a.Second.Decision.Position },
-            ];
+            var left = chunk;
+            while (left.Length > 0)
+            {
+                left = await ResolveOnceAsync(participant, left, isOverdue, open, cancellationToken);
+            }
         }
 
-        return new OpenHolds(settled, undecided, reserved, refused);
+        return open;
+    }
 
-        static IEnumerable<Hold> Of((Hold First, HoldDecision Second)[] asked, HoldOutcome outcome) =>
-            asked.Where(a => a.Second.Outcome == outcome).Select(a => a.First);
+    /// <summary>Asks each coordinator shard once, and adds the outcomes to <paramref name="open"/>.</summary>
+    /// <returns>The legs of which parts were posted, and whose rest must be asked about.</returns>
+    private async Task<Hold[]> ResolveOnceAsync(
+        IShard participant, Hold[] holds, Func<Hold, bool> isOverdue, OpenHolds open, CancellationToken cancellationToken)
+    {
+        var groups = holds.GroupBy(h => h.Home).ToArray();
+        var answers = await Task.WhenAll(groups.Select(g =>
+            AskAsync(shards[g.Key], participant.Key.Number, [.. g], isOverdue, cancellationToken)));
+        (Hold Hold, HoldDecision Decision)[] asked = [.. groups.SelectMany(g => g).Zip(answers.SelectMany(a => a))];
+        var commands = asked.SelectMany(a => a.Decision.LaterParts.Prepend(a.Decision), (a, decision) => CommandFor(a.Hold, decision));
+        foreach (var chunk in commands.OfType<Command>().Chunk(HoldsAtOnce))
+        {
+            foreach (var (position, why) in await SubmitAsync(participant, chunk, cancellationToken))
+            {
+                open.Refused[position] = why;
+            }
+        }
+
+        var byOutcome = asked.ToLookup(a => a.Decision.Outcome);
+        foreach (var home in byOutcome[HoldOutcome.Reserved].GroupBy(a => a.Hold.Home))
+        {
+            var reserved = home.Select(a => a.Hold).ToArray();
+            await participant.AskAsync(new MarkLegs(reserved, home.Min(a => a.Decision.AsOf)), cancellationToken);
+            open.Reserved.AddRange(reserved);
+        }
+
+        var committed = byOutcome[HoldOutcome.Committed].Where(a => !open.Refused.ContainsKey(a.Hold.Position)).ToArray();
+        open.Settled += committed.Length + byOutcome[HoldOutcome.Released].Count();
+        open.Undecided.AddRange(byOutcome[HoldOutcome.Undecided].Select(a => a.Hold));
+        return
+        [
+            .. from a in committed
+               let last = a.Decision.LaterParts is [.., var later] ? later : a.Decision
+               where last.Part is { IsLast: false }
+               select a.Hold with { LastCapture = last.Decision.Position },
+        ];
     }
 
     /// <returns>The positions of the legs that the participant refuses to commit, with the reasons.</returns>
@@ -99,7 +115,7 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
             return [];
         }
 
-        var results = commands.Length > 0 ? await participant.SubmitAsync(commands, cancellationToken) : [];
+        var results = await participant.SubmitAsync(commands, cancellationToken);
         var refusals = new List<(ulong, Refusal)>();
         foreach (var (command, result) in commands.Zip(results))
         {
@@ -155,11 +171,19 @@ internal sealed class HoldResolver(IReadOnlyList<IShard> shards, TimeSpan timeou
 }
 
 /// <summary>The result of resolving prepared legs (a shard's parts of cross-shard transactions) with <see cref="HoldResolver"/>.</summary>
-/// <param name="Settled">How many legs were decided, and have now been committed or released.</param>
-/// <param name="Undecided">The legs that their coordinator shards have not decided yet.</param>
-/// <param name="Reserved">The legs that stay prepared because they belong to open pending transactions.</param>
-/// <param name="Refused">
-/// The decided legs that the participant refuses to commit: the reason for each, by the leg's position. Empty in a healthy ledger.
-/// </param>
-internal sealed record OpenHolds(
-    int Settled, IReadOnlyList<Hold> Undecided, IReadOnlyList<Hold> Reserved, IReadOnlyDictionary<ulong, Refusal> Refused);
+internal sealed class OpenHolds
+{
+    /// <summary>How many legs were decided, and have now been committed or released.</summary>
+    public int Settled { get; set; }
+
+    /// <summary>The legs that their coordinator shards have not decided yet.</summary>
+    public List<Hold> Undecided { get; } = [];
+
+    /// <summary>The legs that were found to belong to open pending transactions. They stay prepared, and are now marked.</summary>
+    public List<Hold> Reserved { get; } = [];
+
+    /// <summary>
+    /// The decided legs that the participant refuses to commit: the reason for each, by the leg's position. Empty in a healthy ledger.
+    /// </summary>
+    public Dictionary<ulong, Refusal> Refused { get; } = [];
+}

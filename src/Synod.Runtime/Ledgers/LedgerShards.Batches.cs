@@ -101,10 +101,10 @@ public sealed partial class LedgerShards
                 return ForAll(items, refusal.Code == RefusalCode.CrossShard ? Apart(faulty) : RefusedAt(faulty, refusal));
             }
 
-            Follow(home, items[item], result);
             results[item] = result;
         }
 
+        _across.Follower.Follow(home, items.Zip(results));
         return results;
     }
 
@@ -133,8 +133,8 @@ public sealed partial class LedgerShards
                 return doubted is null ? results : ForAll(items, Contention.GivenUp(doubted));
             }
 
-            var reserved = contention.ReservedOn(home);
-            items = Array.ConvertAll(items, item => item is SubmitTransaction submit ? submit with { Reserved = reserved } : item);
+            var legs = contention.CheckedLegs;
+            items = Array.ConvertAll(items, item => item is SubmitTransaction submit ? submit with { CheckedLegs = legs } : item);
         }
     }
 

@@ -33,10 +33,8 @@ public sealed partial class LedgerShards
         {
             while (!contention.IsOver)
             {
-                var holds = await shard.HoldsOfAsync([change.Id], CancellationToken.None);
-                var before = holds.Where(hold => hold.Position < position).ToArray();
-                var open = await _across.Resolver.ResolveAsync(shard, before, CancellationToken.None);
-                if (open.Undecided.Count == 0 && (change.Status is null || await TryNoteFreezeAsync(shard, change, open.Reserved)))
+                var legs = await _across.Reconciler.ReconcileAsync(shard, [change.Id], CancellationToken.None, position);
+                if (legs.Open.Undecided.Count == 0 && (change.Status is null || await TryNoteFreezeAsync(shard, change, legs.PendingHomes)))
                 {
                     return true;
                 }
@@ -55,12 +53,12 @@ public sealed partial class LedgerShards
     /// <summary>Brings the other shards' <see cref="FreezeNote"/> of an account up to date. Returns false if it must be repeated.</summary>
     /// <param name="own">The account's shard.</param>
     /// <param name="change">The change of its status.</param>
-    /// <param name="pending">The account's legs of pending transactions.</param>
-    private async Task<bool> TryNoteFreezeAsync(IShard own, ChangeAccount change, IReadOnlyList<Hold> pending)
+    /// <param name="pendingHomes">The numbers of the shards that decide the account's legs of pending transactions.</param>
+    private async Task<bool> TryNoteFreezeAsync(IShard own, ChangeAccount change, IEnumerable<int> pendingHomes)
     {
         // Any shard may have the note of an earlier freeze.
         var freezes = change.Status == AccountStatus.Frozen;
-        var homes = freezes ? pending.Select(hold => shards[hold.Home]).Distinct() : shards.Where(shard => shard != own);
+        var homes = freezes ? pendingHomes.Select(home => shards[home]) : shards.Where(shard => shard != own);
         var noted = await Task.WhenAll(homes.Select(home => FreezeNotes.TryUpdateAsync(change.Id, own, home, mayCreate: freezes)));
         return Array.TrueForAll(noted, isNoted => isNoted);
     }
@@ -133,10 +131,7 @@ public sealed partial class LedgerShards
     internal async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);
-        foreach (var holds in (await shard.HoldsAsync(cancellationToken)).Chunk(HoldResolver.HoldsAtOnce))
-        {
-            await _across.Resolver.ResolveAsync(shard, holds, cancellationToken);
-        }
+        await _across.Reconciler.ReconcileAsync(shard, accounts: null, cancellationToken);
     }
 
     /// <summary>Erases metadata: see <see cref="ILedgerService.EraseMetadataAsync"/>.</summary>

@@ -81,7 +81,7 @@ public sealed partial class LedgerShards
         var result = await transaction.RunAsync();
         var home = transaction.Home;
         var validity = transaction.Validity;
-        Follow(home, command, result);
+        _across.Follower.Follow(home, [(command, result)]);
 
         // The command asked to refund the whole remainder, but another refund has changed that remainder meanwhile. So try again with the
         // new amounts.
@@ -143,39 +143,5 @@ public sealed partial class LedgerShards
 
         return (await shard.SubmitAsync([command], validity, CancellationToken.None))[0] is var result
             && result is CommandResult.Refused { Why.Code: RefusalCode.Undecided } ? TransactionRouter.OnItsWay(id) : result;
-    }
-
-    /// <summary>
-    /// If a command has posted, captured, voided or replaced a pending transaction, updates that transaction's parts (legs) on the other
-    /// shards in the background. A shard that misses the update later asks the coordinator shard.
-    /// </summary>
-    private void Follow(IShard home, Command command, CommandResult result)
-    {
-        TransactionId? reservation = command switch
-        {
-            SubmitTransaction submit => submit.Replaces,
-            PostPending post => post.Id,
-            CapturePending capture => capture.Reservation,
-            VoidPending cancel => cancel.Id,
-            _ => null,
-        };
-        if (reservation is { } id && result is CommandResult.Done)
-        {
-            _across.InBackground(() => FollowAsync(home, id));
-        }
-    }
-
-    private async Task FollowAsync(IShard home, TransactionId id)
-    {
-        if (await home.FindTransactionAsync(id, ReadConsistency.Local, CancellationToken.None)
-            is not { Creation.Agreement: { } agreement })
-        {
-            return;
-        }
-
-        foreach (var participant in agreement.Votes.Select(v => shards[v.Shard]))
-        {
-            await _across.Resolver.ResolveAsync(participant, id);
-        }
     }
 }

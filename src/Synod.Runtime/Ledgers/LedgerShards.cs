@@ -259,18 +259,22 @@ public sealed partial class LedgerShards(
         IShard shard, List<int> indexes, IReadOnlyList<Command> commands, Validity validity, CommandResult[] results)
     {
         var answers = await shard.SubmitAsync([.. indexes.Select(i => commands[i])], validity, CancellationToken.None);
+        _across.Follower.Follow(shard, indexes.Select((index, i) => (commands[index], answers[i])));
         await Task.WhenAll(indexes.Select(async (index, i) =>
         {
             var command = commands[index];
-            var result = answers[i] is CommandResult.Refused refused
-                ? await ReconsiderAsync(shard, command, validity, refused)
-                : answers[i];
+            var result = answers[i];
+            if (result is CommandResult.Refused refused)
+            {
+                result = await ReconsiderAsync(shard, command, validity, refused);
+                _across.Follower.Follow(shard, [(command, result)]);
+            }
+
             if (command is ChangeAccount change)
             {
                 result = await CompleteChangeAsync(shard, change, result);
             }
 
-            Follow(shard, command, result);
             results[index] = result;
         }));
     }

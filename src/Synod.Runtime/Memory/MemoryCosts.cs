@@ -71,6 +71,8 @@ public static class MemoryCosts
     /// <summary>Estimates the extra memory that the command at <paramref name="index"/> takes if it spans shards.</summary>
     internal static long AcrossShards(IReadOnlyList<Command> commands, int index) => Footprint.TransfersOf(commands, index) switch
     {
+        // The router loads no transaction for these, and the other shards are updated in portions (see ReservationFollower).
+        null when commands[index] is PostPending or VoidPending or CapturePending => PerLeg,
         null => PerEarlierTransaction,
         0 => 0,
         int transfers => PerLeg * (1L + transfers),

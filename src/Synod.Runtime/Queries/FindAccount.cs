@@ -21,9 +21,9 @@ public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistenc
             return await shard.AskAsync(this, cancellationToken);
         }
 
-        var (view, reserved) = await ledger.Across.ReadAsync(
-            () => shard.AskAsync(this, cancellationToken), view => [(shard, view?.Holds ?? [])], cancellationToken);
-        return view?.WithReserved(reserved);
+        var view = await ledger.Across.ReadAsync(
+            () => shard.AskAsync(this, cancellationToken), view => [SeenLegs.Of(view)], cancellationToken);
+        return view?.WithMarkedAsPending();
     }
 
     internal override async ValueTask<AccountView?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -35,7 +35,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
     // either in the totals, or is still a prepared leg (this shard's part of a cross-shard transaction, not yet posted). So the decided
     // legs are committed or released, and the page is read again if there were any. A leg that is new in a later read was not decided
     // before this call, so it can normally be ignored. The exception is a leg that replaces a pending transaction which was just released.
-    // So another round follows whenever the leg of a pending transaction has ended.
+    // So another round follows if the page had legs of pending transactions.
     private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
         // The rounds are limited, so that a busy shard cannot delay the list forever. If a pending transaction is replaced after the last
@@ -43,27 +43,24 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         const int MaxRounds = 3;
 
         var page = await shard.AskAsync(this, cancellationToken);
-        for (var round = 1; ; round++)
+        for (var round = 1; round <= MaxRounds; round++)
         {
-            var holds = page.Accounts.SelectMany(account => account.Holds).DistinctBy(hold => hold.Position).ToArray();
-            if (holds.Length == 0)
+            SeenLegs[] seen = [.. page.Accounts.Select(one => SeenLegs.Of(one.Shard, one.Account, one.Holds, one.Legs)).OfType<SeenLegs>()];
+            if (seen.Length == 0 || !await across.Reconciler.RefreshAsync(shard, seen, cancellationToken))
             {
-                return page;
+                break;
             }
 
-            var open = await across.Resolver.ResolveAsync(shard, holds, cancellationToken);
-            if (open.Settled > 0)
+            page = await shard.AskAsync(this, cancellationToken);
+            if (!Array.Exists(seen, legs => legs.Summary.MarkedCount > 0 || legs.Holds.Any(hold => hold.IsPending)))
             {
-                page = await shard.AskAsync(this, cancellationToken);
-            }
-
-            var stillPending = open.Reserved.Count + open.Undecided.Count(hold => hold.IsPending);
-            if (round == MaxRounds || stillPending == holds.Count(hold => hold.IsPending))
-            {
-                var reserved = open.Reserved.Select(hold => (shard.Key.Number, hold.Position)).ToHashSet();
-                return page with { Accounts = [.. page.Accounts.Select(account => account.WithReserved(reserved))] };
+                break;
             }
         }
+
+        return page.Accounts.Any(account => account.Legs is not null)
+            ? page with { Accounts = [.. page.Accounts.Select(account => account.WithMarkedAsPending())] }
+            : page;
     }
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
@@ -107,14 +104,10 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
                 continue;
             }
 
-            var (account, holds) = shard.Read(state =>
+            var listed = shard.Read(state => ListedAccount.Of(state, state.AccountAt(place)));
+            if (listed.Account.OpenedAt < size && (Filter.Asset is null || listed.Account.Asset == Filter.Asset))
             {
-                var account = state.AccountAt(place);
-                return (account, state.HoldsOf([account.Id]));
-            });
-            if (account.OpenedAt < size && (Filter.Asset is null || account.Asset == Filter.Asset))
-            {
-                found.Add(new ListedAccount(shard.Key.Number, account, holds) { DebitLimits = usages });
+                found.Add(usages is null ? listed : listed with { DebitLimits = usages });
             }
 
             lookedAt++;

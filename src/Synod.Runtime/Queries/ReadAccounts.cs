@@ -23,12 +23,12 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
             // account changed, the result is a snapshot too, since all accounts had these states at once between the reads. Their prepared
             // legs (amounts set aside for cross-shard transactions) are checked with the deciding shards between the reads. So the legs
             // that remain were still undecided at some moment of that interval.
-            var (first, reserved) = await ledger.Across.ReadAsync(
+            var first = await ledger.Across.ReadAsync(
                 () => ReadOnceAsync(ledger, cancellationToken),
-                read => read.Select(r => (r.Shard, r.Version.View?.Holds ?? [])), cancellationToken);
+                read => read.Select(r => SeenLegs.Of(r.Version.View)), cancellationToken);
             if (first.All(r => r.Shard == first[0].Shard) || AreUnchanged(first, await ReadOnceAsync(ledger, cancellationToken)))
             {
-                return [.. first.Select(r => r.Version.View?.WithReserved(reserved))];
+                return [.. first.Select(r => r.Version.View?.WithMarkedAsPending())];
             }
 
             if (contention.IsOver)
@@ -47,6 +47,7 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
     private static bool IsUnchanged(AccountVersion first, AccountVersion second) =>
         first.LastEntry == second.LastEntry
         && (first.View is null) == (second.View is null)
+        && (first.View?.Legs?.Newest, first.View?.Legs?.MarkedCount) == (second.View?.Legs?.Newest, second.View?.Legs?.MarkedCount)
         && (first.View?.Holds ?? []).Select(h => h.Position).SequenceEqual((second.View?.Holds ?? []).Select(h => h.Position));
 
     private async ValueTask<IReadOnlyList<(IShard Shard, AccountVersion Version)>> ReadOnceAsync(

@@ -64,8 +64,7 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
         await Task.WhenAll(Ids.GroupBy(ledger.ShardOf).Select(async group =>
         {
             await group.Key.ConfirmAsync(cancellationToken);
-            var holds = await group.Key.HoldsOfAsync([.. group], cancellationToken);
-            await ledger.Across.Resolver.ResolveAsync(group.Key, holds, cancellationToken);
+            await ledger.Across.Reconciler.ReconcileAsync(group.Key, [.. group], cancellationToken);
             last[group.Key.Key.Number] = await group.Key.HeadAsync(cancellationToken);
         }));
         return [.. last.Select((end, i) => new ShardCut(first[i].Entries, heads[i].Entries, end.Entries) { Timeline = end.Timeline })];

@@ -32,8 +32,9 @@ public sealed record ReadStatement(
         var shard = ledger.ShardOf(Id);
         var page = Consistency == ReadConsistency.Local
             ? await shard.AskAsync(this, cancellationToken)
-            : (await ledger.Across.ReadAsync(
-                () => shard.AskAsync(this, cancellationToken), page => [(shard, page?.Holds ?? [])], cancellationToken)).Answer;
+            : await ledger.Across.ReadAsync(
+                () => shard.AskAsync(this, cancellationToken),
+                page => page is null ? [] : [SeenLegs.Of(shard.Key.Number, page.Account, page.Holds, page.Legs)], cancellationToken);
         return page is null || page.Lines.All(line => line.Home is null)
             ? page
             : page with { Lines = await WithReferencesAsync(page.Lines, ledger, cancellationToken) };

@@ -70,7 +70,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 
         // Make each shard post its prepared legs (its parts of cross-shard transactions) that are decided, so that the search below finds
         // them. Every transaction in the sums is decided, so each of its legs is already posted or at least prepared.
-        await Task.WhenAll(shards.Select(shard => ResolveAsync(ledger, shard, cancellationToken)));
+        await Task.WhenAll(shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
         var sizes = Array.ConvertAll(sums, shard => shard.Size);
         var legs = await Task.WhenAll(shards.Select(
             (shard, number) => shard.AskAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
@@ -167,25 +167,6 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         AccountSum Dated(AccountSum sum) =>
             leg.EffectiveAt < Filter.EffectiveFrom ? sum with { Opening = sum.Balance, Debits = 0, Credits = 0 } : sum;
     }
-
-    /// <summary>
-    /// Makes a shard post or release its prepared legs (its parts of cross-shard transactions) that are decided. Legs of transactions that
-    /// are still pending are skipped, because there may be many.
-    /// </summary>
-    private static async Task ResolveAsync(LedgerShards ledger, IShard shard, CancellationToken cancellationToken)
-    {
-        await shard.ConfirmAsync(cancellationToken);
-        foreach (var home in (await shard.HoldsAsync(cancellationToken)).GroupBy(hold => hold.Home))
-        {
-            foreach (var holds in home.Chunk(HoldResolver.HoldsAtOnce))
-            {
-                var ids = holds.Where(hold => hold.IsPending).Select(hold => hold.Id).ToArray();
-                var reserved = ids.Length == 0 ? [] : await ledger.Shards[home.Key].AskAsync(new ListReserved(ids), cancellationToken);
-                await ledger.Across.Resolver.ResolveAsync(
-                    shard, [.. holds.ExceptBy(reserved, hold => hold.Id)], cancellationToken);
-            }
-        }
-    }
 }
 
 /// <summary>Asks a shard how many entries it has. This is step 1 of adding up all shards at one instant.</summary>
@@ -210,15 +191,4 @@ internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? 
 
     internal override ValueTask<ShardSums?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
-}
-
-/// <summary>Asks a coordinator shard which of the given transactions are still pending, with no part posted yet.</summary>
-/// <param name="Ids">The transactions.</param>
-internal sealed record ListReserved(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<TransactionId>>
-{
-    internal override async ValueTask<IReadOnlyList<TransactionId>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
-    {
-        await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        return shard.Read(state => Ids.Where(id => state.TryGetPending(id, out var open) && open.LastCapture is null).ToArray());
-    }
 }

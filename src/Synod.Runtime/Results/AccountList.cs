@@ -49,10 +49,16 @@ public sealed record AccountList(IReadOnlyList<ListedAccount> Accounts, AccountI
 /// <param name="Shard">The number of its shard.</param>
 /// <param name="Account">The account with its totals.</param>
 /// <param name="Holds">
-/// Its prepared legs: amounts set aside for transactions that another shard decides. They are not in its totals.
+/// Some of its prepared legs: amounts set aside for transactions that another shard decides. <see cref="SumHeld"/> adds up all of them.
 /// </param>
 public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hold> Holds)
 {
+    // A page may have a thousand accounts, so each lists only a few legs of pending transactions.
+    private const int MaxPendingLegs = 8;
+
+    /// <inheritdoc cref="AccountView.Legs"/>
+    public LegSummary? Legs { get; init; }
+
     /// <summary>The account's newest metadata. Null unless the list was filtered by text or metadata, and null if it was erased.</summary>
     public Metadata? Metadata { get; init; }
 
@@ -68,26 +74,25 @@ public sealed record ListedAccount(int Shard, Account Account, IReadOnlyList<Hol
         get
         {
             var totals = Account.Totals;
-            var held = Holds.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, Account.Id));
+            var held = SumHeld();
             return totals.Balance(Account.NormalSide) - (Account.NormalSide == NormalSide.Credit
                 ? (BigInteger)totals.DebitsPending.Value + held.Debits
                 : (BigInteger)totals.CreditsPending.Value + held.Credits);
         }
     }
 
-    /// <summary>
-    /// Returns the account with the given prepared legs (amounts set aside for cross-shard transactions) moved from <see cref="Holds"/>
-    /// into its pending totals. The caller passes only legs whose transactions are pending, as confirmed by the shards that decide them.
-    /// </summary>
-    internal ListedAccount WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
+    /// <inheritdoc cref="AccountView.SumHeld"/>
+    public Held SumHeld() => LegSummary.Sum(Account.Id, Holds, Legs);
+
+    /// <summary>Returns an account of a shard with its legs.</summary>
+    internal static ListedAccount Of(ShardState state, Account account)
     {
-        var mine = Holds.Where(hold => reserved.Contains((Shard, hold.Position))).ToArray();
-        return mine.Length == 0
-            ? this
-            : this with
-            {
-                Account = mine.Aggregate(Account, (account, hold) => account.WithPending(Held.Of(hold, account.Id))),
-                Holds = [.. Holds.Except(mine)],
-            };
+        var (holds, legs) = state.Legs.Of(account.Id, MaxPendingLegs);
+        return new ListedAccount(state.Key.Number, account, holds) { Legs = legs };
     }
+
+    /// <inheritdoc cref="AccountView.WithMarkedAsPending"/>
+    internal ListedAccount WithMarkedAsPending() => Legs is { MarkedCount: > 0 } legs
+        ? this with { Account = Account.WithPending(legs.Marked), Legs = legs with { Unlisted = legs.Unlisted - legs.Marked } }
+        : this;
 }

@@ -20,6 +20,12 @@ public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, 
     /// The part of a pending transaction that this decision posts. More parts may follow. Null if the transaction is not posted in parts.
     /// </summary>
     public CapturedPart? Part { get; init; }
+
+    /// <summary>The decisions of the parts that follow <see cref="Part"/>, in their order. Still more may follow these.</summary>
+    public IReadOnlyList<HoldDecision> LaterParts { get; init; } = [];
+
+    /// <summary>For a pending transaction: the size of the coordinator shard's tree at which it was still open. Otherwise 0.</summary>
+    public ulong AsOf { get; init; }
 }
 
 /// <summary>The outcome of a cross-shard transaction, as it applies to one leg (one shard's part of the transaction).</summary>

@@ -137,21 +137,21 @@ public readonly record struct DateRange(Timestamp? From, Timestamp? Before)
 public sealed record AccountView(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, ReadOnlyMemory<byte>? MetadataSalt, Seen Seen)
 {
+    /// <summary>The most legs of pending transactions that a read lists in <see cref="Holds"/>.</summary>
+    internal const int MaxPendingLegs = 256;
+
     /// <summary>The posted balance on the account's normal side, in minor units.</summary>
     public BigInteger Balance => Account.Totals.Balance(Account.NormalSide);
 
     /// <summary>
-    /// The account's prepared legs: amounts set aside for transactions that another shard decides (docs/internals/cross-shard.md). They are
-    /// not in its totals. Empty in a read of the past.
+    /// The account's prepared legs that are not known to belong to pending transactions. A prepared leg is an amount set aside for a
+    /// transaction that another shard decides (docs/internals/cross-shard.md), and is not in the totals. A local read may list only some of
+    /// them, so use <see cref="SumHeld"/> for their sum. Empty in a read of the past.
     /// </summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
-    /// <summary>
-    /// The account's prepared legs (amounts set aside for cross-shard transactions) whose transactions are known to be pending. A strong
-    /// read asks the shards that decide those transactions, and counts these legs in the pending totals. A local read does not ask, and
-    /// leaves the legs in <see cref="Holds"/>.
-    /// </summary>
-    public IReadOnlyList<Hold> Reserved { get; init; } = [];
+    /// <summary>The summary of the account's prepared legs that are not in <see cref="Holds"/>; null if it has no legs at all.</summary>
+    public LegSummary? Legs { get; init; }
 
     /// <summary>The account's credits that expire, in the order in which debits draw from them. None in a read of the past.</summary>
     public IReadOnlyList<Grant> Grants { get; init; } = [];
@@ -159,16 +159,16 @@ public sealed record AccountView(
     /// <summary>The account's debit limits with their use, the daily limit first. Empty in a read of the past.</summary>
     public IReadOnlyList<DebitLimitUsage> DebitLimits { get; init; } = [];
 
+    /// <summary>Returns the sum of the account's prepared legs that its totals do not include.</summary>
+    public Held SumHeld() => LegSummary.Sum(Account.Id, Holds, Legs);
+
     /// <summary>
-    /// Returns the account with the given prepared legs (amounts set aside for cross-shard transactions) moved from <see cref="Holds"/> to
-    /// <see cref="Reserved"/>, and added to its pending totals.
+    /// Returns the account with its marked legs in its pending totals. The caller has checked that their transactions are still pending.
     /// </summary>
-    internal AccountView WithReserved(IReadOnlySet<(int Shard, ulong Position)> reserved)
+    internal AccountView WithMarkedAsPending()
     {
-        var (_, account, open) = new ListedAccount(Seen.Shard, Account, Holds).WithReserved(reserved);
-        return open.Count == Holds.Count
-            ? this
-            : this with { Account = account, Holds = open, Reserved = [.. Holds.Except(open)] };
+        var counted = new ListedAccount(Seen.Shard, Account, Holds) { Legs = Legs }.WithMarkedAsPending();
+        return this with { Account = counted.Account, Legs = counted.Legs };
     }
 }
 
@@ -182,11 +182,11 @@ public sealed record AccountView(
 public sealed record StatementPage(
     Account Account, IReadOnlyList<StatementEntry> Lines, ulong? Next, Seen Seen)
 {
-    /// <summary>
-    /// The account's prepared legs: amounts set aside for transactions that another shard decides. They get a statement line only when they
-    /// are posted.
-    /// </summary>
+    /// <summary>As <see cref="AccountView.Holds"/>. A prepared leg gets a statement line only when it is posted.</summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
+
+    /// <inheritdoc cref="AccountView.Legs"/>
+    public LegSummary? Legs { get; init; }
 
     /// <summary>The totals at the start and at the end of the requested range of dates; null if the range has no bounds.</summary>
     public StatementPeriod? Period { get; init; }

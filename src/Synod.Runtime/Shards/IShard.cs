@@ -87,22 +87,10 @@ public interface IShard
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Returns the prepared legs that involve any of these accounts. A prepared leg is this shard's part of a cross-shard transaction, set
-    /// aside until the transaction is decided.
-    /// </summary>
-    ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken);
-
-    /// <summary>
     /// Returns this shard's prepared leg of a cross-shard transaction: its part, set aside until the transaction is decided. Returns null
     /// if it has none.
     /// </summary>
     ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Returns all of this shard's prepared legs, in the order in which they were prepared. A prepared leg is this shard's part of a
-    /// cross-shard transaction, set aside until the transaction is decided.
-    /// </summary>
-    ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns this shard's decisions on cross-shard transactions that it coordinates, and for which the shard

@@ -137,14 +137,17 @@ internal sealed partial class PendingBlock
     }
 
     private sealed record Preview(
-        Entry Entry, Transfer[] Transfers, (Account Account, IReadOnlyList<Hold> Holds)[] Accounts, ListedGrant[] Lapses, bool IsRepeat)
+        Entry Entry, Transfer[] Transfers, (Account Account, Held Held)[] Accounts, ListedGrant[] Lapses, bool IsRepeat)
     {
         public CommandResult.Previewed On(int shard) =>
-            new(Transfers, Array.ConvertAll(Accounts, after => new ListedAccount(shard, after.Account, after.Holds)), IsRepeat)
+            new(Transfers, Array.ConvertAll(Accounts, after => Listed(shard, after.Account, after.Held)), IsRepeat)
             {
                 GrantChanges = Entry.Additions?.GrantChanges?.ToArray(),
                 Reserves = Entry is TransactionReserved,
                 Lapses = Lapses.Length == 0 ? null : Lapses,
             };
+
+        private static ListedAccount Listed(int shard, Account account, Held held) =>
+            new(shard, account, []) { Legs = held == default ? null : new LegSummary(held) };
     }
 }

@@ -63,15 +63,8 @@ public sealed partial class Shard
         _current.ReadAccountsAsync(accounts, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        _current.HoldsOfAsync(accounts, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         _current.FindHoldAsync(id, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) => _current.HoldsAsync(cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(

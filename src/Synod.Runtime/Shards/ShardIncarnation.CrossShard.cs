@@ -3,40 +3,36 @@ namespace Synod.Runtime;
 /// <content>The queries that cross-shard transactions need (docs/internals/cross-shard.md).</content>
 internal sealed partial class ShardIncarnation
 {
+    // The most parts of one pending transaction in one answer. Each answer walks back through all parts that the participant lacks.
+    private const int MaxPartsAtOnce = 10_000;
+
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
         ReadStateAsync<IReadOnlyList<Asset?>>(s => accounts.Select(s.AssetOf).ToArray());
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        ReadStateAsync(s => s.HoldsOf(accounts));
 
     /// <inheritdoc/>
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         ReadStateAsync(s => s.TryGetHold(id, out var hold) ? hold : null);
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        ReadStateAsync<IReadOnlyList<Hold>>(s => s.Holds.ToArray());
-
-    /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
-        await ExpireAsync(holds, cancellationToken);
-        await ConfirmAsync(cancellationToken);
         var ids = holds.Select(h => h.Id).ToHashSet();
+        await ExpireDueAsync(reservation => ids.Contains(reservation.Id), cancellationToken);
+        await ConfirmAsync(cancellationToken);
 
         // Read the state first, and the index second. A pending transaction that ends between the two reads is then found in at least one
         // of them. In the opposite order, its captures could be missed.
-        var captures = _chain.Read(s => ids.ToDictionary(id => id, id => s.TryGetPending(id, out var open) ? open.LastCapture : null));
+        var (size, captures) = _chain.Read(
+            s => (s.TreeSize, ids.ToDictionary(id => id, id => s.TryGetPending(id, out var open) ? open.LastCapture : null)));
         var places = await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
         var decisions = new List<HoldDecision>(holds.Count);
         foreach (var hold in holds)
         {
             if (places.TryGetValue(hold.Id, out var place))
             {
-                decisions.Add(await DecisionAsync(participant, hold, place, captures[hold.Id], cancellationToken));
+                decisions.Add(await DecisionAsync(participant, hold, place, captures[hold.Id], size, cancellationToken));
             }
             else
             {
@@ -119,24 +115,25 @@ internal sealed partial class ShardIncarnation
         }
     }
 
-    /// <summary>
-    /// Expires now those pending transactions that are overdue and for which another shard has set these parts aside (its prepared legs).
-    /// The other shard can then release the legs without waiting for the regular expiry.
-    /// </summary>
-    private async ValueTask ExpireAsync(IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
+    /// <inheritdoc/>
+    public async ValueTask ExpireDueAsync(Func<Reservation, bool> isWanted, CancellationToken cancellationToken)
     {
         var now = Now();
-        var due = _chain.Read(s => holds.Where(h => s.TryGetPending(h.Id, out var one) && one.IsDue(now) && !s.HoldsBack(one)).ToArray());
-        if (due.Length > 0)
+        TransactionId[] tried = [];
+        while (_chain.Read(DueIn) is [_, ..] due && !due.SequenceEqual(tried))
         {
             // Send an abort, only to trigger the expiry: any command that names an overdue pending transaction makes it expire. An abort
-            // has no other effect on an attempt that is already decided.
-            await SubmitAsync([.. due.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
+            // has no other effect on a transaction that is already decided.
+            await SubmitAsync([.. due.Select(id => new AbortTransaction(id, Attempt: 1))], cancellationToken);
+            tried = due;
         }
+
+        TransactionId[] DueIn(ShardState state) => state.PendingByExpiry.TakeWhile(one => one.IsDue(now)).Where(isWanted)
+            .Take(ListReservationChanges.PerPage).Select(one => one.Id).ToArray();
     }
 
     private async ValueTask<HoldDecision> DecisionAsync(
-        int participant, Hold hold, TransactionPlace place, ulong? lastCapture, CancellationToken cancellationToken)
+        int participant, Hold hold, TransactionPlace place, ulong? lastCapture, ulong size, CancellationToken cancellationToken)
     {
         var known = await _earlier.LoadAsync(place, cancellationToken);
         if (known.Creation.Agreement?.Names(participant, hold.Position) != true)
@@ -147,20 +144,22 @@ internal sealed partial class ShardIncarnation
         }
 
         if (known.Creation is TransactionReserved
-            && await NextCaptureAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is { } position)
+            && await CapturesAfterAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is [_, ..] positions)
         {
-            var part = (TransactionPosted)(await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
-            return await CommittedAsync(position, part, part.Transfers, participant, cancellationToken) with
+            var parts = new List<HoldDecision>();
+            foreach (var position in positions.Take(MaxPartsAtOnce))
             {
-                Part = new CapturedPart(part.Id, part.Additions!.Capture!.IsLast),
-            };
+                parts.Add(await PartAsync(position, participant, cancellationToken));
+            }
+
+            return parts[0] with { LaterParts = parts.Skip(1).ToArray() };
         }
 
         return (known.Creation, known.Resolution) switch
         {
             (TransactionPosted posted, _) =>
                 await CommittedAsync(place.Creation, posted, posted.Transfers, participant, cancellationToken),
-            (_, null) => new HoldDecision(HoldOutcome.Reserved, default, null),
+            (_, null) => new HoldDecision(HoldOutcome.Reserved, default, null) { AsOf = size },
             (_, PendingPosted posted) =>
                 await CommittedAsync(place.Resolution!.Value, posted, posted.Transfers, participant, cancellationToken),
             _ => await ReleasedAsync(place.Resolution!.Value, cancellationToken),
@@ -168,25 +167,36 @@ internal sealed partial class ShardIncarnation
     }
 
     /// <summary>
-    /// Returns the position of the oldest capture (partial posting) of a pending transaction that the participant shard has not recorded
-    /// yet, or null if it has recorded all.
+    /// Returns the positions of the captures (partial postings) of a pending transaction that the participant shard has not recorded yet,
+    /// the oldest first.
     /// </summary>
-    private async ValueTask<ulong?> NextCaptureAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
+    private async ValueTask<List<ulong>> CapturesAfterAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
     {
         var at = newest;
-        ulong? next = null;
+        var positions = new List<ulong>();
         while (at is { } position && (hold.LastCapture is not { } last || position > last))
         {
             var entry = (await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
             if (entry is TransactionPosted)
             {
-                next = position;
+                positions.Add(position);
             }
 
             at = entry.Additions?.Capture?.Previous;
         }
 
-        return next;
+        positions.Reverse();
+        return positions;
+    }
+
+    private async ValueTask<HoldDecision> PartAsync(ulong position, int participant, CancellationToken cancellationToken)
+    {
+        var part = (TransactionPosted)(await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
+        var capture = part.Additions!.Capture!;
+        return await CommittedAsync(position, part, part.Transfers, participant, cancellationToken) with
+        {
+            Part = new CapturedPart(part.Id, capture.IsLast) { Previous = capture.Previous },
+        };
     }
 
     private async ValueTask<HoldDecision> AbortOfAsync(Hold hold, CancellationToken cancellationToken)

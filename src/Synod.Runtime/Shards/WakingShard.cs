@@ -54,14 +54,8 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.ReadAccountsAsync(accounts, cancellationToken), cancellationToken);
 
-    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.HoldsOfAsync(accounts, cancellationToken), cancellationToken);
-
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.HoldsAsync(cancellationToken), cancellationToken);
 
     public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>

@@ -15,7 +15,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
     private static readonly string[] OfTheLedger =
     [
         "ChangeSetting.", "SetChart.", "StateBalance.", "StateClosedBalance.", "CreateLedger.Members", "ReverseTransaction.IsRest",
-        "SubmitTransaction.Reserved", "ChangeLedgerState.", "CreateLedger.MarksEventIds",
+        "SubmitTransaction.CheckedLegs", "ChangeLedgerState.", "CreateLedger.MarksEventIds",
     ];
 
     private static readonly LedgerName Ledger = LedgerName.Parse("paths");

@@ -121,10 +121,11 @@ internal static class Samples
             [.. constructor.GetParameters().Select(one => Part(one.ParameterType, one.Name!, nullability.Create(one)))]);
 
         // Only a consortium's own process sets the members of a ledger, so no grain call carries them. A mark would change the id of a
-        // failed event, which the golden grain state has.
+        // failed event, which the golden grain state has. Likewise, unlisted legs would change what is available of a listed account.
         foreach (var property in PublicTypes.PropertiesOf(type).Where(one => one.SetMethod is { IsPublic: true })
             .Where(one => PublicTypes.IsOwn(one.DeclaringType!))
             .Where(one => (type, one.Name) != (typeof(CreateLedger), nameof(CreateLedger.Members)))
+            .Where(one => (type, one.Name) != (typeof(Runtime.ListedAccount), nameof(Runtime.ListedAccount.Legs)))
             .Where(one => (type, one.Name) != (typeof(Runtime.FailedEvent), nameof(Runtime.FailedEvent.IdMark))))
         {
             property.SetValue(value, Part(property.PropertyType, property.Name, nullability.Create(property)));

@@ -40,6 +40,16 @@ public class SurrogateTests
     private static readonly EntryReference Prepared = new(ulong.MaxValue, Hash);
     private static readonly Agreement Agreement = new(2, new ValueList<Asset>([Account.Asset]), new ValueList<LegVote>([new(3, Prepared)]));
     private static readonly Hold Hold = new(Id, 9, 1, 2, IsPending: true, Noon, new TransferList([Transfer]));
+
+    private static readonly LegSummary Legs = new(new Held(1, 2, 3, UInt128.MaxValue))
+    {
+        Marked = new Held(4, 5, 6, 7),
+        MarkedCount = 8,
+        Newest = 9,
+        HasMore = true,
+        Cursors = new([new HomeCursor(1, 2)]),
+    };
+
     private static readonly ListedGrant Listed = new(Account.Id, Account.Asset, new Grant(Id, Noon, Account.Id, new(4), new(5)));
 
     public static TheoryData<object> Samples =>
@@ -52,7 +62,9 @@ public class SurrogateTests
         new VoidPending(Id), new PostPending(Id, null), new PostPending(Id, null) { EffectiveAt = Noon },
         new ReverseTransaction(Id, TransactionId.Parse("t"), Pairs, default),
         new ReverseTransaction(Id, TransactionId.Parse("t"), Pairs, default) { EffectiveAt = Noon },
-        new CreateLedger(LedgerName.Parse("l"), 256),
+        new CreateLedger(LedgerName.Parse("l"), 256), Legs, Legs.Marked, new HomeCursor(1, 2), new NewestLeg(Account.Id, 3),
+        new ListedAccount(3, Account, []) { Legs = Legs }, new AccountView(Account, Noon, null, null, Seen) { Legs = Legs },
+        new CapturedPart(Id, IsLast: false) { Previous = 4 }, new HoldDecision(HoldOutcome.Reserved, default, null) { AsOf = 5 },
         new ShardOpened(Noon, new ShardKey(LedgerName.Parse("l"), 1), 2, "o/l/1", new byte[] { 1, 2 }),
         new AccountOpened(Noon, Account.Id, Account.Asset, Account.NormalSide, Account.Overdraft, Hash),
         Posted, new TransactionReserved(Noon, Id, new TransferList([Transfer]), default, Hash, new Timestamp(5)),
@@ -211,8 +223,8 @@ public class SurrogateTests
         Assert.Equal([new Amount(3)], Travelled(reverse).Amounts);
         Assert.True(Travelled(submit with { PastOverdraft = true }).PastOverdraft);
         var formulas = new ValueList<Formula>([new Formula(0, 4, 1, Account.Id, null)]);
-        var computed = Travelled(submit with { Formulas = formulas, Reserved = new([9]) });
-        Assert.Equal((formulas, 9UL), (computed.Formulas, computed.Reserved![0]));
+        var computed = Travelled(submit with { Formulas = formulas, CheckedLegs = new([new(Account.Id, 9)]) });
+        Assert.Equal((formulas, 9UL), (computed.Formulas, computed.CheckedLegs![0].Position));
         var view = new TransactionView(Posted, Place, null, null, null, null, null, Seen) { Reversals = [Id] };
         Assert.Equal([Id], Travelled(view).Reversals);
         var history = new BalanceHistory(Account, [new BalanceStep("2026-11", new StatementPeriod(default, Totals))], 7, 9);
@@ -236,7 +248,7 @@ public class SurrogateTests
         Assert.Equal(new(default, Totals), Travelled(page with { Period = new(default, Totals) }).Period);
         Assert.Equal([Hold, Hold], Travelled(new StatementPage(Account, [], null, Seen) { Holds = [Hold, Hold] }).Holds);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Holds = [Hold] }).Holds);
-        Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Reserved = [Hold] }).Reserved);
+        Assert.Equal(Legs, Travelled(new StatementPage(Account, [], null, Seen) { Legs = Legs }).Legs);
 
         var heights = new ValueList<ulong>([7, ulong.MaxValue]);
         var list = Travelled(new AccountList([new ListedAccount(3, Account, [])], Account.Id) { Heights = heights });
@@ -367,6 +379,20 @@ public class SurrogateTests
     }
 
     [Fact]
+    public void The_answers_about_legs_arrive_whole()
+    {
+        var legs = Travelled(new OpenLegs([Hold], [new HomeCursor(1, 2)], HasMore: true, Newest: 3));
+        var changes = Travelled(new ReservationChanges([Id], Through: 4, HasMore: true, AffectsRead: false));
+        var part = new HoldDecision(HoldOutcome.Committed, Prepared, Hold.Transfers);
+
+        Assert.Equal(
+            (Hold, new HomeCursor(1, 2), true, (ulong?)3),
+            (legs.Holds.Single(), legs.Cursors.Single(), legs.HasMore, legs.Newest));
+        Assert.Equal((Id, 4UL, true, false), (changes.Ids.Single(), changes.Through, changes.HasMore, changes.AffectsRead));
+        Assert.Equal([part], Travelled(part with { LaterParts = [part] }).LaterParts);
+    }
+
+    [Fact]
     public void Every_type_that_travels_is_among_the_samples()
     {
         var travelling = typeof(ILedgerGrain).Assembly.GetTypes()
@@ -382,7 +408,8 @@ public class SurrogateTests
             typeof(Past), typeof(PastAccounts), typeof(ShardSums), typeof(TransactionList), typeof(EventPage), typeof(ShardEvents),
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),
             typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
-            typeof(Client.Written<>), typeof(UpgradeIncompleteException), typeof(GrantList),
+            typeof(Client.Written<>), typeof(UpgradeIncompleteException), typeof(GrantList), typeof(OpenLegs),
+            typeof(ReservationChanges),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();

@@ -58,7 +58,7 @@ public class CrossShardTests(SharedClusters clusters)
         await DoneAsync(cluster, pending);
         await DoneAsync(cluster, pending with { Id = TransactionId.Parse("r-2"), Transfers = [Move("world", "a", 7), Move("c", "d", 4)] });
         var held = await cluster.Ledger.FindAccountAsync(AccountId.Parse("c"), null, ReadConsistency.Local, default);
-        Assert.Equal(["r-1", "r-2"], held!.Holds.Select(h => h.Id.Value).Order());
+        Assert.Equal((UInt128)10, held!.SumHeld().Debits);
         Assert.Equal(RefusalCode.InsufficientFunds, await RefusalAsync(cluster, Pay("t-2", "c", "d", 1)));
 
         await DoneAsync(cluster, new PostPending(pending.Id, [new Amount(5), new Amount(2)]));
@@ -68,7 +68,7 @@ public class CrossShardTests(SharedClusters clusters)
         Assert.Equal(RefusalCode.AlreadyPosted, await RefusalAsync(cluster, new VoidPending(pending.Id)));
 
         Assert.Equal([-15, 5, 0, 8, 2], await BalancesAsync(cluster));
-        Assert.All((await cluster.ReadBankAsync()).Values, v => Assert.Empty(v.Holds));
+        Assert.All((await cluster.ReadBankAsync()).Values, v => Assert.Null(v.Legs));
         var view = await cluster.Ledger.FindTransactionAsync(pending.Id, ReadConsistency.Strong, default);
         Assert.Equal([0, 2, 3], view!.Creation.Agreement!.Votes.Select(v => v.Shard));
 

@@ -12,6 +12,8 @@ public class QuestionCodecTests
     private static readonly Serializer Serializer =
         new ServiceCollection().AddSerializer().BuildServiceProvider().GetRequiredService<Serializer>();
 
+    private static readonly Transfer Move = new(AccountId.Parse("a"), AccountId.Parse("b"), new(1));
+
     // One value of each type that occurs in a question.
     private static readonly object[] Values =
     [
@@ -22,8 +24,10 @@ public class QuestionCodecTests
         new TransactionFilter { Status = TransactionStatus.Voided }, new Timestamp(5), "Europe/Prague", new ShardSize(8, 2),
         new Proofs.Timeline(6), LedgerName.Parse("bank"), new[] { LedgerName.Parse("bank") }, new[] { LedgerState.Sealed },
         new GrantFilter("a:", ExpiresBefore: new Timestamp(5)), new GrantPlace(new Timestamp(5), AccountId.Parse("a"), Rank: 2),
+        new HomeCursor(1, 2), new ReservationChanges(new[] { TransactionId.Parse("t") }, 3, HasMore: true, AffectsRead: true),
+        new[] { new Hold(TransactionId.Parse("t"), 4, 1, 2, IsPending: true, new Timestamp(5), new TransferList([Move])) },
         BulkTransactions.ToBatch([new SubmitTransaction(
-            TransactionId.Parse("t"), [new Transfer(AccountId.Parse("a"), AccountId.Parse("b"), new(1))], null, Metadata.None, default)]),
+            TransactionId.Parse("t"), [Move], null, Metadata.None, default)]),
     ];
 
     public static TheoryData<string> Questions => [.. All.Keys];

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Synod.Ledger;
 
 namespace Synod.Runtime.Tests;
@@ -41,6 +42,12 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>How many calls have brought commands, or asked for decisions.</summary>
     public int Calls { get; private set; }
 
+    /// <summary>The number of legs in each question about holds.</summary>
+    public ConcurrentQueue<int> DecisionRequests { get; } = [];
+
+    /// <summary>The number of commands in each call that has handed some in.</summary>
+    public ConcurrentQueue<int> Submissions { get; } = [];
+
     public ShardKey Key => inner.Key;
 
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => inner.AcceptClockAsync(cancellationToken);
@@ -49,6 +56,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         Calls++;
+        Submissions.Enqueue(commands.Count);
         try
         {
             foreach (var command in commands)
@@ -85,6 +93,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
     {
         Calls++;
+        DecisionRequests.Enqueue(holds.Count);
         await BeforeDecisions();
         return await inner.DecisionsAsync(participant, holds, cancellationToken);
     }
@@ -98,9 +107,13 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     public async ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
     {
         await BeforeQuestion(question);
-        return question is FindEntryReceipt { Position: var position } && Lacks(position)
-            ? default!
-            : (T)Altered(await inner.AskAsync(question, cancellationToken))!;
+        if (question is FindEntryReceipt { Position: var position } && Lacks(position))
+        {
+            return default!;
+        }
+
+        object? answer = await inner.AskAsync(question, cancellationToken);
+        return (T)Altered(answer is OpenLegs legs ? legs with { Holds = [.. legs.Holds.Where(hold => !Lacks(hold.Position))] } : answer)!;
     }
 
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) => inner.HeadAsync(cancellationToken);
@@ -131,15 +144,8 @@ internal sealed class InterceptedShard(IShard inner) : IShard
 
     public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) => inner.SettingsAsync(cancellationToken);
 
-    public async ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        [.. (await inner.HoldsOfAsync(accounts, cancellationToken)).Where(hold => !Lacks(hold.Position))];
-
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         inner.FindHoldAsync(id, cancellationToken);
-
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        inner.HoldsAsync(cancellationToken);
 
     public ValueTask<IReadOnlyList<int>> LastAbortsAsync(
         IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>

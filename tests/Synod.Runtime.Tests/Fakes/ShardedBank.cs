@@ -91,11 +91,8 @@ internal sealed class ShardedBank : IAsyncDisposable
         await Task.WhenAll(ids.Select(BalanceAsync));
 
     /// <summary>What all shards hold.</summary>
-    public async Task<IReadOnlyList<Hold>> HoldsAsync()
-    {
-        var holds = await Task.WhenAll(_shards.Select(s => s.HoldsAsync(default).AsTask()));
-        return [.. holds.SelectMany(h => h)];
-    }
+    public Task<IReadOnlyList<Hold>> HoldsAsync() =>
+        Task.FromResult<IReadOnlyList<Hold>>([.. _shards.SelectMany(shard => shard.Read(state => state.Holds.ToArray()))]);
 
     /// <summary>Posted debits and credits of all accounts, which are the same if no money came from nowhere.</summary>
     public async Task AssertBalancedAsync()

@@ -134,7 +134,8 @@ public class MemoryBudgetTests
         var (writes, ledger) = (MemoryBudget.ForCommands(64 * Mib, Simulated.Time), LedgerName.Parse("a"));
         writes.Lease(ledger).GrowTo(32 * Mib);
         writes.Lease(ledger).GrowTo(100 * Mib);
-        var cost = MemoryCosts.Of([new VoidPending(TransactionId.Parse("t"))], maySpanShards: true);
+        var refund = new ReverseTransaction(TransactionId.Parse("r"), TransactionId.Parse("t"), Metadata.None, default);
+        var cost = MemoryCosts.Of([refund], maySpanShards: true);
 
         Assert.Equal(6, Enumerable.Range(0, 1_000).Count(_ => writes.Lease(ledger).TryGrowTo(cost)));
     }

@@ -123,7 +123,7 @@ public class ReadOnlyShardTests
             () => machine.SubmitAsync(server, [.. "abcd".Select(c => Pay($"after-{c}", "world", $"{c}", 1))]));
 
         Assert.True(refusal is null or UnavailableException, refusal?.ToString());
-        Assert.Empty(await sound.HoldsAsync(default));
+        Assert.Empty(sound.Read(state => state.Holds.ToArray()));
     }
 
     [Fact]

@@ -67,8 +67,8 @@ internal static class CrossShardBugs
             [
                 new(
                     "Synod.Ledger.CommandDecider",
-                    "submit.Reserved?.Contains(hold.Position) != true",
-                    "hold.Attempt < 0"),
+                    "HasFrom(overlay.Accounts.FindNumber(id), checkedBefore)",
+                    "HasFrom(overlay.Accounts.FindNumber(id), checkedBefore | ulong.MaxValue)"),
             ],
         },
         new()
@@ -77,7 +77,11 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "A home tells of the newest part of a reservation, and of none before it.",
-            Edits = [new(Shard, "at = entry.Additions?.Capture?.Previous;", "at = null;")],
+            Edits =
+            [
+                new(Shard, "at = entry.Additions?.Capture?.Previous;", "at = null;"),
+                new(Shard, " { Previous = capture.Previous }", ""),
+            ],
         },
         new()
         {
@@ -105,8 +109,8 @@ internal static class CrossShardBugs
             [
                 new(
                     Past,
-                    "ResolveAsync(group.Key, holds, cancellationToken)",
-                    "ResolveAsync(group.Key, [.. holds.Take(0)], cancellationToken)"),
+                    "ReconcileAsync(group.Key, [.. group], cancellationToken)",
+                    "ReconcileAsync(group.Key, [], cancellationToken)"),
             ],
         },
         new()
@@ -174,7 +178,15 @@ internal static class CrossShardBugs
             Checker = Linearizable,
             MaxSeeds = 500,
             Harm = "A strong read of an account with holds does not ask their homes, and misses what was acknowledged.",
-            Edits = [new(Across, "if (holds.Count > 0)", "if (holds.Count < 0)")],
+            Edits = [new(Across, "seen.GroupBy(legs => legs.Shard)", "seen.Take(0).GroupBy(legs => legs.Shard)")],
+        },
+        new()
+        {
+            Name = "mark-that-outlives-its-reservation",
+            Checker = Linearizable,
+            MaxSeeds = 1_000,
+            Harm = "A strong read counts a marked leg as pending, although its home has posted or voided the transaction.",
+            Edits = [new("Synod.Runtime.ListReservationChanges", "AffectsRead: changed.Any(IsRead)", "AffectsRead: false")],
         },
         new()
         {
@@ -194,13 +206,7 @@ internal static class CrossShardBugs
             MaxSeeds = 1_000,
             IsBlindSpot = true,
             Harm = "A home says what it has decided without making sure that it still leads.",
-            Edits =
-            [
-                new(
-                    Shard,
-                    "await ConfirmAsync(cancellationToken);\n        var ids",
-                    "await Task.CompletedTask;\n        var ids"),
-            ],
+            Edits = [new(Shard + ".DecisionsAsync", "await ConfirmAsync(cancellationToken);", "await Task.CompletedTask;")],
         },
         new()
         {

@@ -91,9 +91,11 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
         ArgumentNullException.ThrowIfNull(view);
         Saw(view.Seen);
 
-        // Reservations that other shards decided are not in this chain's totals, so they are added here.
+        // Reservations that other shards decided are not in this chain's totals, so they are added here. A local read leaves them
+        // among the unlisted legs.
+        var counted = view.Legs is { } legs && legs.Unlisted == default ? legs.Marked : default;
         if (!_totals[(int)view.Seen.Height - 1].TryGetValue(view.Account.Id, out var totals)
-            || view.Reserved.Aggregate(totals, (sum, hold) => WithPending(sum, Held.Of(hold, view.Account.Id))) != view.Account.Totals)
+            || WithPending(totals, counted) != view.Account.Totals)
         {
             throw new SimulationFailedException(
                 Checkers.ChosenPrefix, $"{shard}: account {view.Account.Id} was not {view.Account.Totals} after block {view.Seen.Height}.");

@@ -50,14 +50,8 @@ internal sealed class RoutedShard(ClusterSilo caller, ShardKey key, ShardOptions
         IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.ReadAccountsAsync(accounts, CancellationToken.None), cancellationToken);
 
-    public ValueTask<IReadOnlyList<Hold>> HoldsOfAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.HoldsOfAsync(accounts, CancellationToken.None), cancellationToken);
-
     public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.FindHoldAsync(id, CancellationToken.None), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Hold>> HoldsAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.HoldsAsync(CancellationToken.None), cancellationToken);
 
     public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
         int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>

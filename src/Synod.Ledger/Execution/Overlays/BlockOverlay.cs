@@ -324,6 +324,11 @@ internal sealed partial class BlockOverlay(
 
         Accounts.MergeInto(target.AccountBook);
         Pendings.MergeInto(target.PendingBook);
+        if (target.Shards > 1)
+        {
+            target.ReservationLog.Append(target.TreeSize, Pendings.Touched, target.PendingIds.Count);
+        }
+
         Holds.MergeInto(target.HoldBook);
         Grants.MergeInto(target.GrantBook);
         target.AccountBook.Trim();

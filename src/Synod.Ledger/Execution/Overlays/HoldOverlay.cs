@@ -44,16 +44,17 @@ internal sealed class HoldOverlay(HoldBook holds)
         return _touched[row].IsOpen;
     }
 
-    /// <summary>The holds of the account at a place.</summary>
-    public IEnumerable<Hold> Of(int place)
+    /// <summary>True if the account at a place has an open hold that was prepared at or after a position.</summary>
+    public bool HasFrom(int place, ulong position)
     {
-        var untouched = holds.Of(place).Where(hold => FindNewest(hold.Id, hold.Id.GetHashCode()) < 0);
+        var untouched = holds.Of(place).TakeWhile(hold => hold.Position >= position)
+            .Where(hold => FindNewest(hold.Id, hold.Id.GetHashCode()) < 0);
         var touched =
             from row in Enumerable.Range(0, _touched.Count)
             let draft = _touched[row]
-            where draft.IsOpen && draft.Placed.Concerns(place)
-            select draft.Placed.Hold;
-        return untouched.Concat(touched);
+            where draft.IsOpen && draft.Placed.Concerns(place) && draft.Placed.Hold.Position >= position
+            select draft;
+        return untouched.Any() || touched.Any();
     }
 
     /// <summary>The sum of the holds on the account at a place.</summary>

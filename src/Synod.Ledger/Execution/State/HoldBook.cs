@@ -5,12 +5,12 @@ namespace Synod.Ledger;
 
 /// <summary>A shard's holds: by transaction, by account, and as a collection in the order in which they were prepared.</summary>
 /// <remarks>Thousands may come and go with each block. Every operation takes constant time for each account of a hold.</remarks>
-internal sealed class HoldBook : IReadOnlyCollection<Hold>
+internal sealed partial class HoldBook : IReadOnlyCollection<Hold>
 {
     // Holds are linked in a list for each account, by its place. One more list has all of them.
     private const int All = -1;
 
-    private ReusedRows<(PlacedHold Placed, int Link)> _rows = new();
+    private ReusedRows<Row> _rows = new();
     private Dictionary<TransactionId, int> _byId = [];
     private LinkedLists<int> _lists = new(new Dictionary<int, int>());
     private Dictionary<int, Held> _sums = [];
@@ -34,16 +34,21 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
         return isFound;
     }
 
-    /// <summary>The holds of the account at a place; none for -1.</summary>
-    public IEnumerable<Hold> Of(int place) => place < 0 ? [] : In(place);
+    /// <summary>All holds, the newest first.</summary>
+    public IEnumerable<Hold> NewestFirst => _lists.BackwardsOf(All).Select(At);
+
+    /// <summary>The holds of the account at a place, the newest first; none for -1.</summary>
+    public IEnumerable<Hold> Of(int place) => place < 0 ? [] : _lists.BackwardsOf(place).Select(At);
 
     /// <summary>The sum of the holds on the account at a place.</summary>
     public Held HeldOf(int place) => _sums.TryGetValue(place, out var sum) ? sum : default;
 
     /// <summary>Adds a hold that was prepared after all others.</summary>
-    public void Add(in PlacedHold placed)
+    public void Add(in PlacedHold placed) => Add(placed, isMarked: false);
+
+    private void Add(in PlacedHold placed, bool isMarked)
     {
-        var row = _rows.Add((placed, 0));
+        var row = _rows.Add(new Row { Placed = placed });
         _byId.Add(placed.Hold.Id, row);
         PendingBytes += StateSize.BytesOf(placed.Hold);
         _smallCredits += placed.IsSmallCredit ? 1 : 0;
@@ -56,12 +61,15 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
         }
 
         _rows[row].Link = link;
+        List(row, isMarked);
     }
 
     /// <summary>Replaces a hold with the rest of it, after a part was posted.</summary>
     public void Reduce(in PlacedHold left)
     {
-        ref var placed = ref _rows[_byId[left.Hold.Id]].Placed;
+        var row = _byId[left.Hold.Id];
+        ref var placed = ref _rows[row].Placed;
+        Unlist(row);
         for (var i = 0; i < left.Count; i++)
         {
             // Both have the same accounts in the same order.
@@ -70,15 +78,22 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
 
         _smallCredits += left.IsSmallCredit && !placed.IsSmallCredit ? 1 : 0;
         placed = left;
+        List(row, _rows[row].IsMarked);
     }
 
     /// <summary>Removes the hold of a transaction.</summary>
     public void Remove(TransactionId id)
     {
         _byId.Remove(id, out var row);
-        var (placed, link) = _rows[row];
+        var placed = _rows[row].Placed;
+        Unlist(row);
+        if (_rows[row].IsMarked)
+        {
+            LeaveHome(row);
+        }
+
+        _lists.Remove(_rows[row].Link);
         _rows.Remove(row);
-        _lists.Remove(link);
         PendingBytes -= StateSize.BytesOf(placed.Hold);
         _smallCredits -= placed.IsSmallCredit ? 1 : 0;
         for (var i = 0; i < placed.Count; i++)
@@ -97,25 +112,27 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
             return;
         }
 
-        var open = _lists.Of(All).Select(row => _rows[row].Placed).ToArray();
-        _rows = new ReusedRows<(PlacedHold Placed, int Link)>();
+        var open = _lists.Of(All).Select(row => _rows[row]).ToArray();
+        _rows = new ReusedRows<Row>();
         _byId = new Dictionary<TransactionId, int>(open.Length);
         _lists = new LinkedLists<int>(new Dictionary<int, int>());
         _sums = [];
+        _byMark = new LinkedLists<int>(new Dictionary<int, int>());
+        _markedSums = [];
         _smallCredits = 0;
         PendingBytes = 0;
-        foreach (var placed in open)
+        foreach (var row in open)
         {
-            Add(placed);
+            Add(row.Placed, row.IsMarked);
         }
     }
 
     /// <inheritdoc/>
-    public IEnumerator<Hold> GetEnumerator() => In(All).GetEnumerator();
+    public IEnumerator<Hold> GetEnumerator() => _lists.Of(All).Select(At).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private IEnumerable<Hold> In(int list) => _lists.Of(list).Select(row => _rows[row].Placed.Hold);
+    private Hold At(int row) => _rows[row].Placed.Hold;
 
     private void Subtract(int place, in Held held)
     {
@@ -125,5 +142,16 @@ internal sealed class HoldBook : IReadOnlyCollection<Hold>
         {
             _sums.Remove(place);
         }
+    }
+
+    private struct Row
+    {
+        public PlacedHold Placed;
+
+        // Its links in _lists and in _byMark.
+        public int Link;
+        public int MarkLink;
+
+        public bool IsMarked;
     }
 }

@@ -24,6 +24,18 @@ internal sealed class LinkedLists<TKey>(IDictionary<TKey, int> heads)
         }
     }
 
+    /// <summary>The numbers of a key, the last first.</summary>
+    public IEnumerable<int> BackwardsOf(TKey key)
+    {
+        if (heads.TryGetValue(key, out var head))
+        {
+            for (var link = _links[head].Previous; link != head; link = _links[link].Previous)
+            {
+                yield return _links[link].Number;
+            }
+        }
+    }
+
     /// <summary>Appends a number to the list of a key, unless it is already the last in that list.</summary>
     /// <param name="number">The number, from 0.</param>
     /// <param name="other">Another link of the same number, to be removed together with this one; <see cref="None"/> for none.</param>

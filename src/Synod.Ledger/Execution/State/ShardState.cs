@@ -17,7 +17,11 @@ public sealed class ShardState
     private MerkleFrontier _frontier = new();
 
     /// <summary>The state before block 1.</summary>
-    public ShardState(ShardKey key) => Key = key;
+    public ShardState(ShardKey key)
+    {
+        Key = key;
+        Legs = new PreparedLegs(this);
+    }
 
     /// <summary>The shard.</summary>
     public ShardKey Key { get; }
@@ -101,6 +105,15 @@ public sealed class ShardState
 
     /// <summary>The holds for other shards' transactions, in the order in which they were prepared.</summary>
     public IReadOnlyCollection<Hold> Holds => HoldBook;
+
+    /// <summary>The <see cref="Holds"/> by account, and their marks.</summary>
+    public PreparedLegs Legs { get; }
+
+    /// <summary>The recent captures and ends of reservations. Empty in a ledger of one shard.</summary>
+    public ReservationLog ReservationLog { get; } = new();
+
+    /// <summary>The open reservations that have an expiry and are not held back by a freeze, in the order of their expiries.</summary>
+    public IEnumerable<Reservation> PendingByExpiry => PendingBook.ByExpiry;
 
     /// <summary>The open reservations, in no order.</summary>
     public IReadOnlyCollection<TransactionId> PendingIds => PendingBook.Ids;
@@ -268,11 +281,6 @@ public sealed class ShardState
         return hold is not null;
     }
 
-    /// <summary>The holds of several accounts, in the order in which they were prepared.</summary>
-    public IReadOnlyList<Hold> HoldsOf(IEnumerable<AccountId> accounts) => HoldBook.Count == 0
-        ? []
-        : [.. accounts.SelectMany(id => HoldBook.Of(PlaceOf(id))).DistinctBy(hold => hold.Position).OrderBy(hold => hold.Position)];
-
     /// <summary>The sum of the holds on an account.</summary>
     public Held HeldOf(AccountId id) => HoldBook.HeldOf(PlaceOf(id));
 
@@ -399,6 +407,7 @@ public sealed class ShardState
     {
         Head = head;
         HeadHash = head.Hash();
+        ReservationLog.Start = frontier.Size;
         _frontier = frontier;
     }
 

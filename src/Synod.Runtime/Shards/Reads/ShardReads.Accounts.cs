@@ -61,7 +61,8 @@ internal sealed partial class ShardReads
         var limits = UsageOf(present.Limits);
         return await ViewAsync(present.Account, seen, cancellationToken) with
         {
-            Holds = present.Holds,
+            Holds = present.Legs.Holds,
+            Legs = present.Legs.Summary,
             Grants = present.Grants,
             DebitLimits = limits,
         };
@@ -142,9 +143,9 @@ internal sealed partial class ShardReads
 
 /// <summary>A snapshot of everything that a shard's state has about one account. It stays valid after the state has changed.</summary>
 internal sealed record PresentAccount(
-    Account Account, int Place, IReadOnlyList<Hold> Holds, IReadOnlyList<Grant> Grants, AccountLimits? Limits)
+    Account Account, int Place, (IReadOnlyList<Hold> Holds, LegSummary? Summary) Legs, IReadOnlyList<Grant> Grants, AccountLimits? Limits)
 {
     public static PresentAccount? FindIn(ShardState state, AccountId id) => state.TryGetAccount(id, out var account)
-        ? new(account, state.PlaceOf(id), state.HoldsOf([id]), state.GrantsOf(id), state.LimitsOf(id))
+        ? new(account, state.PlaceOf(id), state.Legs.Of(id, AccountView.MaxPendingLegs), state.GrantsOf(id), state.LimitsOf(id))
         : null;
 }

@@ -11,7 +11,8 @@ internal sealed partial class ShardReads
     public async ValueTask<StatementHead?> FindStatementAsync(AccountId id, ulong? height, CancellationToken cancellationToken)
     {
         var head = _chain.Read(s => s.TryGetAccount(id, out var account)
-            ? new StatementHead(account, new AccountRef(id, s.PlaceOf(id)), SeenIn(s), s.TreeSize, s.HoldsOf([id]))
+            ? new StatementHead(
+                account, new AccountRef(id, s.PlaceOf(id)), SeenIn(s), s.TreeSize, s.Legs.Of(id, AccountView.MaxPendingLegs))
             : null);
         if (head is null || height is null)
         {
@@ -170,9 +171,11 @@ internal sealed partial class ShardReads
 /// <param name="Named">The account's id and number, by which the index finds it.</param>
 /// <param name="Seen">The newest block.</param>
 /// <param name="Size">How many entries the tree had.</param>
-/// <param name="Holds">The account's parts of cross-shard transactions that are set aside until the decision.</param>
-internal sealed record StatementHead(Account Account, AccountRef Named, Seen Seen, ulong Size, IReadOnlyList<Hold> Holds)
+/// <param name="Legs">The account's parts of cross-shard transactions that are set aside until the decision.</param>
+internal sealed record StatementHead(
+    Account Account, AccountRef Named, Seen Seen, ulong Size, (IReadOnlyList<Hold> Holds, LegSummary? Summary) Legs)
 {
     /// <summary>Builds a page of this account's statement from the given lines.</summary>
-    public StatementPage Page(IReadOnlyList<StatementEntry> lines, ulong? next) => new(Account, lines, next, Seen) { Holds = Holds };
+    public StatementPage Page(IReadOnlyList<StatementEntry> lines, ulong? next) =>
+        new(Account, lines, next, Seen) { Holds = Legs.Holds, Legs = Legs.Summary };
 }

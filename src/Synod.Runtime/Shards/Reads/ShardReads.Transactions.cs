@@ -32,7 +32,7 @@ internal sealed partial class ShardReads
         {
             if (s.TryGetAccount(id, out var account))
             {
-                accounts.Add(new ListedAccount(Key.Number, account, s.HoldsOf([id])));
+                accounts.Add(ListedAccount.Of(s, account));
             }
         }
 

@@ -146,6 +146,10 @@ internal sealed partial class ShardReads
         return (seen, size);
     }
 
+    /// <inheritdoc cref="ILeadership.ExpireDueAsync"/>
+    public ValueTask ExpireDueAsync(Func<Reservation, bool> isWanted, CancellationToken cancellationToken) =>
+        _leadership.ExpireDueAsync(isWanted, cancellationToken);
+
     /// <inheritdoc cref="ILeadership.MoveAsync"/>
     public ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken) =>
         _leadership.MoveAsync(revision, set, cancellationToken);
@@ -187,6 +191,12 @@ internal interface ILeadership
     /// </summary>
     /// <exception cref="NotYetException">There is no such block, or the time is in the future.</exception>
     ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Expires now those overdue pending transactions that a reader wants, so that other shards can release their legs without waiting for
+    /// the regular expiry. A shard that cannot write leaves them open.
+    /// </summary>
+    ValueTask ExpireDueAsync(Func<Reservation, bool> isWanted, CancellationToken cancellationToken);
 
     /// <summary>
     /// Takes part in a change of the store's acceptors: moves the shard to the next set of acceptors, by recording that set in its chain.

@@ -102,7 +102,7 @@ public class StepBatchTests
             left.RemoveAll(ended.Contains);
 
             Assert.Equal(left, shard.State.Holds);
-            Assert.Equal(left, shard.State.HoldsOf([payee]));
+            Assert.Equal(left, shard.State.Legs.Of(payee, maxPending: 0).Holds);
             Assert.Equal(left.Aggregate(default(Held), (sum, hold) => sum + Held.Of(hold, payee)), shard.State.HeldOf(payee));
         }
     }
