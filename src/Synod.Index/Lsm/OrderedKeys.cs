@@ -38,7 +38,11 @@ internal sealed class OrderedKeys(SipKey key, int count) : IDisposable
     public void Sort()
     {
         var unordered = ArrayPool<IdKey>.Shared.Rent(count);
-        IdKey.Of(key, Ids, unordered);
+        for (var i = 0; i < count; i++)
+        {
+            unordered[i] = IdKey.Of(key, _ids[i]);
+        }
+
         SortByFirstBits(unordered.AsSpan(0, count));
         ArrayPool<IdKey>.Shared.Return(unordered);
         for (var i = 1; i < count; i++)

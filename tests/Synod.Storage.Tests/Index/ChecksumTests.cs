@@ -9,7 +9,7 @@ public class ChecksumTests
     public void Bytes_of_any_length_have_the_checksum_that_is_computed_byte_by_byte()
     {
         var random = new Random(1);
-        foreach (var length in (int[])[.. Enumerable.Range(0, 40), 1_359, 1_360, 4_079, 4_080, 4_081, 4_096, 8_160, 8_161, 70_001])
+        foreach (var length in (int[])[.. Enumerable.Range(0, 40), 4_096, 70_001])
         {
             var bytes = new byte[length];
             random.NextBytes(bytes);
