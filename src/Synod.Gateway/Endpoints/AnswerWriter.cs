@@ -4,18 +4,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
-/// <summary>
-/// Writes a long answer in pieces. It requests buffers from the server and flushes them for many pieces at once, since either call costs
-/// more than writing a small piece. A client that does not read in time loses the connection.
-/// </summary>
+/// <summary>Writes a long answer in pieces. A client that does not read in time loses the connection.</summary>
 internal sealed class AnswerWriter(HttpContext httpContext) : IBufferWriter<byte>, IDisposable
 {
     /// <summary>The size of the server's own buffer for a client that does not read.</summary>
     public const int BytesPerFlush = 64 * 1024;
 
     private readonly PipeWriter _output = httpContext.Response.BodyWriter;
-    private Memory<byte> _room;
-    private int _filled;
     private int _unsent;
     private ITimer? _timer;
 
@@ -32,22 +27,13 @@ internal sealed class AnswerWriter(HttpContext httpContext) : IBufferWriter<byte
         }
     }
 
-    public Memory<byte> GetMemory(int sizeHint = 0)
-    {
-        if (_room.Length - _filled < Math.Max(sizeHint, 1))
-        {
-            HandOn();
-            _room = _output.GetMemory(sizeHint);
-        }
+    public Memory<byte> GetMemory(int sizeHint = 0) => _output.GetMemory(sizeHint);
 
-        return _room[_filled..];
-    }
-
-    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+    public Span<byte> GetSpan(int sizeHint = 0) => _output.GetSpan(sizeHint);
 
     public void Advance(int count)
     {
-        _filled += count;
+        _output.Advance(count);
         _unsent += count;
     }
 
@@ -67,7 +53,6 @@ internal sealed class AnswerWriter(HttpContext httpContext) : IBufferWriter<byte
     /// <summary>Sends what is written, and waits if the client reads too slowly.</summary>
     public async ValueTask FlushAsync()
     {
-        HandOn();
         _unsent = 0;
         var flush = _output.FlushAsync(httpContext.RequestAborted);
         if (!flush.IsCompleted)
@@ -79,15 +64,4 @@ internal sealed class AnswerWriter(HttpContext httpContext) : IBufferWriter<byte
     }
 
     public void Dispose() => _timer?.Dispose();
-
-    private void HandOn()
-    {
-        if (_filled > 0)
-        {
-            _output.Advance(_filled);
-        }
-
-        _room = default;
-        _filled = 0;
-    }
 }

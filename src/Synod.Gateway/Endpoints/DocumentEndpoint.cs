@@ -35,7 +35,7 @@ internal static class DocumentEndpoint
         }
 
         using var bytes = new MemoryStream();
-        using (var writer = new Utf8JsonWriter(bytes, GatewayJson.WriterOptions with { Indented = true }))
+        using (var writer = new Utf8JsonWriter(bytes, new() { Encoder = GatewayJson.Written.Encoder, Indented = true }))
         {
             document.WriteTo(writer);
         }

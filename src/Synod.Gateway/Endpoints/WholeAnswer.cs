@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
@@ -67,54 +66,18 @@ internal sealed class JsonAnswer<T>(T body, int status) : IResult
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        using var json = JsonBuffer.Write(_body!);
+        var json = ToJson(_body);
 
         // Releases the value, so that a slow client holds only its JSON.
         _body = default;
-        await WholeAnswer.SendAsync(httpContext, json.Bytes, Answers.JsonType, status);
-    }
-}
-
-/// <summary>
-/// A buffer and writer for one JSON value. Each thread reuses its last one: creating them for each answer cost as much as filling them.
-/// </summary>
-internal sealed class JsonBuffer : IDisposable
-{
-    // Nearly every answer fits: a transaction of one transfer takes some 600 bytes.
-    private const int UsualSize = 4 * 1024;
-
-    [ThreadStatic]
-    private static JsonBuffer? Idle;
-
-    private readonly ArrayBufferWriter<byte> _bytes = new(UsualSize);
-    private readonly Utf8JsonWriter _writer;
-
-    private JsonBuffer() => _writer = new Utf8JsonWriter(_bytes, GatewayJson.WriterOptions);
-
-    /// <summary>A value as JSON.</summary>
-    public ReadOnlyMemory<byte> Bytes => _bytes.WrittenMemory;
-
-    /// <summary>Writes a value.</summary>
-    public static JsonBuffer Write<T>(T value)
-    {
-        var buffer = Idle ?? new JsonBuffer();
-        Idle = null;
-        JsonSerializer.Serialize(buffer._writer, value, GatewayJson.Written);
-        return buffer;
+        await WholeAnswer.SendAsync(httpContext, json, Answers.JsonType, status);
     }
 
-    /// <summary>Returns the buffer for reuse. Its bytes must not be read afterwards.</summary>
-    public void Dispose()
+    // SerializeToUtf8Bytes would leave the buffers of a long answer in the shared pool, where no limit counts them.
+    private static ReadOnlyMemory<byte> ToJson(T? value)
     {
-        // A buffer that a long answer has enlarged is not kept.
-        if (_bytes.Capacity > UsualSize)
-        {
-            _writer.Dispose();
-            return;
-        }
-
-        _bytes.ResetWrittenCount();
-        _writer.Reset();
-        Idle = this;
+        using var json = new MemoryStream();
+        JsonSerializer.Serialize(json, value, GatewayJson.Written);
+        return json.GetBuffer().AsMemory(0, (int)json.Length);
     }
 }

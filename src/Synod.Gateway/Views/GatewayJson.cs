@@ -41,13 +41,6 @@ internal static class GatewayJson
         TypeInfoResolver = Types.WithAddedModifier(OrderMembers).WithAddedModifier(LeaveOutNullsOfErasure),
     };
 
-    /// <summary>The same options for code that writes JSON piece by piece. Validation is off, to allow several top-level values.</summary>
-    public static JsonWriterOptions WriterOptions { get; } = new()
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        SkipValidation = true,
-    };
-
     /// <summary>
     /// Loads a body's contract now. Loading can run out of memory while the heap is at its limit, and the serializer would then repeat
     /// that failure for every later request.

@@ -40,9 +40,10 @@ public class ModelJsonTests
     public void Metadata_is_not_escaped_for_html_and_no_salt_is_null()
     {
         Assert.True(Metadata.TryCreate([new("<é>", "a+b")], out var metadata, out _));
-        using var json = JsonBuffer.Write(new MetadataVersionDetails(0, metadata, null, 1, 2, default, new AuthorDetails(null, null)));
+        var version = new MetadataVersionDetails(0, metadata, null, 1, 2, default, new AuthorDetails(null, null));
+        var json = JsonSerializer.Serialize(version, GatewayJson.Written);
 
-        Assert.True(json.Bytes.Span.StartsWith("""{"revision":0,"metadata":{"<é>":"a+b"},"metadataSalt":null,"""u8));
+        Assert.StartsWith("""{"revision":0,"metadata":{"<é>":"a+b"},"metadataSalt":null,""", json, StringComparison.Ordinal);
     }
 
     [Theory]
