@@ -36,7 +36,7 @@ internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : 
     {
         var name = Name(shard, of, level);
         var length = count * RecordBytes;
-        var file = epoch == 0 ? directory.OpenToRead(name, length, mayBeLonger: true) : directory.OpenToAppend(name, length).Buffered();
+        var file = epoch == 0 ? directory.OpenToRead(name, length, mayBeLonger: true) : directory.OpenToAppend(name, length);
         _levels[level] = new Level(file) { Count = count, Staged = count };
     }
 
@@ -54,7 +54,7 @@ internal sealed class HashFiles(IndexFiles directory, long shard, uint epoch) : 
 
         foreach (var run in runs)
         {
-            var level = _levels[run.Tile.Level] ??= new Level(directory.Create(Name(shard, epoch, (uint)run.Tile.Level)).Buffered());
+            var level = _levels[run.Tile.Level] ??= new Level(directory.Create(Name(shard, epoch, (uint)run.Tile.Level)));
             if (run.Tile.Number != (ulong)(level.Staged / TileId.Width) || run.Offset != level.Staged % TileId.Width)
             {
                 throw new FormatException(string.Create(

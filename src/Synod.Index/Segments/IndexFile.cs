@@ -27,9 +27,6 @@ internal abstract class IndexFile(SegmentName name, ulong seed) : IDisposable
     /// <exception cref="StoreException">The disk is full, or failed. Some of the bytes may have been written.</exception>
     public virtual void Append(ReadOnlySpan<byte> bytes, long offset) => Write(bytes, offset);
 
-    /// <summary>The file for a writer of many small appends, which uses it in place of this one.</summary>
-    public virtual IndexFile Buffered() => this;
-
     /// <summary>Makes all earlier writes durable, if the file is to outlast its process.</summary>
     /// <exception cref="StoreException">The disk failed.</exception>
     public virtual void Flush()

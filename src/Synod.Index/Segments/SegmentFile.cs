@@ -96,9 +96,6 @@ internal sealed class SegmentFile(SegmentDirectory directory, SegmentName name, 
         }
     }
 
-    /// <inheritdoc/>
-    public override IndexFile Buffered() => new BufferedFile(this);
-
     /// <summary>The file as a stream, which throws the system's exceptions. Disposing of it closes the file.</summary>
     public FileStream AsStream() =>
         new(directory.OpenFiles.Take(this) ?? OpenHandle(FileMode.Open), access, StreamBufferBytes);

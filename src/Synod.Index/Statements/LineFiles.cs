@@ -35,7 +35,7 @@ internal sealed class LineFiles(IndexFiles directory, long shard, uint epoch) : 
 
     /// <summary>The file to append to, created at the first use.</summary>
     /// <exception cref="StoreException">The file cannot be created.</exception>
-    public IndexFile Own() => _own ??= directory.Create(Name(shard, epoch)).Buffered();
+    public IndexFile Own() => _own ??= directory.Create(Name(shard, epoch));
 
     /// <summary>Checks that the process's own file has room for more bytes.</summary>
     /// <exception cref="StoreException">The file would be too long.</exception>

@@ -119,14 +119,9 @@ public sealed class SegmentDamageTests : IAsyncLifetime
             await _chain.AssertSameAsync(await _chain.ModelAsync(height), index);
         }
 
-        // The buffered appends did not fit, so no manifest was saved, and the blocks come from the chain again.
         await using var roomy = Open(new SegmentOptions(TableRecords: 64));
-        Assert.Equal(0UL, await roomy.HeightAsync(Sample.Shard, default));
-        for (var next = 1UL; next <= height + 1; next++)
-        {
-            await roomy.AppendAsync(Sample.Shard, _chain.Block(next), default);
-        }
-
+        Assert.Equal(height, await roomy.HeightAsync(Sample.Shard, default));
+        await roomy.AppendAsync(Sample.Shard, _chain.Block(height + 1), default);
         await _chain.AssertSameAsync(await _chain.ModelAsync(height + 1), roomy);
     }
 
