@@ -6,6 +6,7 @@ namespace Synod.Server;
 /// Triggers collections of the old generation. In a ledger that generation holds large, long-lived tables, and occasionally a block that
 /// waited for the disk. By itself the collector lets it grow by four fifths between collections. Collecting earlier is cheap: it runs
 /// concurrently and takes milliseconds, since the tables are few objects.
+/// It gains on the memory of a server with many accounts that takes batches.
 /// </summary>
 internal sealed class Gen2Collector : BackgroundService
 {

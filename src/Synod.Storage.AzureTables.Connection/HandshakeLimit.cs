@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Storage.AzureTables;
 
-/// <summary>Limits how many connections one client sets up at a time. The number of open connections has no limit.</summary>
+/// <summary>
+/// Limits how many connections one client sets up at a time. The number of open connections has no limit.
+/// It gains on the first seconds of a burst of payments into many ledgers.
+/// </summary>
 /// <remarks>
 /// .NET begins a connection for each request that finds none free. In a burst, hundreds of TLS handshakes would take the CPU from the
 /// requests. A request does not depend on the connection that it caused: it takes the first one that becomes free.

@@ -198,7 +198,7 @@ internal readonly ref struct BatchItem
             return;
         }
 
-        // Written by hand for speed: a batch's answer consists of thousands of these. Ids need no escaping.
+        // Written by hand, which gains on JSON batches: an answer has thousands of these. Ids need no escaping.
         var room = output.GetSpan(MaxBytesOfDone);
         var rest = room;
         Put("{\"id\":\""u8, ref rest);

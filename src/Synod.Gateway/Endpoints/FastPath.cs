@@ -11,6 +11,7 @@ namespace Synod.Gateway;
 /// <summary>
 /// Submits the most frequent request ahead of routing, the other middleware and the mediator: one well-formed transaction that has arrived
 /// whole, from a caller who may write to the ledger (docs/internals/architecture.md, "Parse").
+/// It gains on single payments from many connections.
 /// </summary>
 /// <remarks>
 /// It refuses nothing on its way in. A request that fails any condition takes the general path with its body unread, and is refused there.

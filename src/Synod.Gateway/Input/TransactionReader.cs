@@ -4,7 +4,10 @@ using System.Text.Json;
 
 namespace Synod.Gateway;
 
-/// <summary>Reads transactions into columns, from JSON (docs/reference/api/transactions.md) or from bytes.</summary>
+/// <summary>
+/// Reads transactions into columns, from JSON (docs/reference/api/transactions.md) or from bytes.
+/// It gains over a <see cref="FieldTable{T}"/> on JSON batches.
+/// </summary>
 /// <param name="key">The id from the header <c>Idempotency-Key</c>; null for none.</param>
 /// <param name="dates">Reads dates.</param>
 internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) : ItemReader<SubmitTransaction>

@@ -6,6 +6,7 @@ namespace Synod.Silo;
 /// <summary>
 /// Sends lists of votes to one acceptor as frames on a TLS connection (docs/reference/formats.md, "Vote streams"). That takes fewer system
 /// calls and thread switches than HTTP.
+/// It gains on the payments of a lone client on nodes.
 /// </summary>
 /// <remarks>
 /// The connection is opened in the background, and is used only while it is idle and has answered lately. Otherwise the caller uses HTTP.

@@ -5,6 +5,7 @@ namespace Synod.Proofs;
 /// <summary>
 /// SHA-256 of many messages, by the fastest way that the processor has. A call of the platform's SHA-256 has the fixed cost of
 /// some blocks, and hashes one message at a time.
+/// The lanes gain on batches, also on a processor with SHA instructions.
 /// </summary>
 internal static class ManySha256
 {

@@ -5,6 +5,7 @@ namespace Synod.Runtime;
 /// <summary>
 /// Aligns the periodic loops of a process, so that they wake at the same moments. This saves CPU time: waking the timer thread and a pool
 /// thread costs more than one iteration of most loops, and requests that are sent together can share a socket write.
+/// It gains on idle nodes and servers.
 /// </summary>
 [SuppressMessage("ApiDesign", "RS0030", Justification = "Only the system's clock has threads to wake. A simulated one is left alone.")]
 public static class SharedTimer

@@ -5,10 +5,11 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// A prepared statement with parameters <c>?1</c> to <c>?n</c>, used again and again on its connection.
+/// It gains over the provider's commands on blocks of one payment.
 /// </summary>
 /// <remarks>
-/// It uses the raw API below the provider's commands. These commands retry a busy file with sleeps of their own, on top of SQLite's finer
-/// wait, and are measurably slower for the tens of thousands of rows of an append.
+/// It uses the raw API below those commands, so only SQLite waits for a busy file, for <see cref="SqliteFileOptions.BusyTimeoutMs"/>. The
+/// commands would retry with sleeps of their own, and they bind only parameters that have names.
 /// </remarks>
 internal sealed class Statement : IDisposable
 {
