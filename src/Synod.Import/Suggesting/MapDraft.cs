@@ -105,6 +105,15 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             document = document with { Skip = [MapVersion2.Open] };
         }
 
+        // A file's own figures are in the unit of its amounts. They would prove the mapping, and nobody would see the sums.
+        if ((document.Transaction.Balance is not null || columns.Table.HasSum) && MayBeInMinorUnits(document))
+        {
+            questions.Add(OpenQuestion.Choosing(
+                "No amount has decimals. Are they in major units, such as dollars, or in minor units, such as cents?",
+                [new(AnswerOption.Units.Name, "major", null), new(AnswerOption.Units.Name, AmountDocument2.Minor, null)]));
+            document = document with { Skip = [MapVersion2.Open] };
+        }
+
         var transaction = document.Transaction;
         var metadata = transaction.Metadata!.Where(pair => pair.Value != $"{{{transaction.Balance}}}").ToDictionary();
         suggestion = suggestion with
@@ -190,11 +199,30 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         ? given.Select(text => text.Split('=')).DistinctBy(zone => zone[0]).ToDictionary(zone => zone[0], zone => zone[1])
         : null;
 
+    // In a currency without decimals, a mark can only separate thousands, and there is only one unit.
+    private static bool IsScaleClear(MapDocument2 document) =>
+        document.Transaction.Amount.Decimal is not null
+        || document.Assets.All(text => Asset.TryParse(text, out var asset) && asset.Scale == 0);
+
+    private ColumnStudy[] ColumnsOf(AmountDocument2 amount) =>
+        [.. columns.All.Where(c => c.Name == amount.Column || c.Name == amount.In || c.Name == amount.Out)];
+
+    private bool MayBeInMinorUnits(MapDocument2 document)
+    {
+        var amount = document.Transaction.Amount;
+        if (IsScaleClear(document) || columns.IsOfStatementFormat || amount.Units is not null || answers.Of(AnswerOption.Units) is not null)
+        {
+            return false;
+        }
+
+        var money = ColumnsOf(amount);
+        return money.Length > 0 && !money.Any(c => c.HasDecimals);
+    }
+
     private string? RemarkOnNumbers(MapDocument2 document)
     {
-        // In a currency without decimals, a mark can only separate thousands, and there is only one unit.
         var amount = document.Transaction.Amount;
-        if (amount.Decimal is not null || document.Assets.All(text => Asset.TryParse(text, out var asset) && asset.Scale == 0))
+        if (IsScaleClear(document))
         {
             return null;
         }
@@ -204,15 +232,13 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             return "The amounts are read as minor units, such as cents.";
         }
 
-        var money = columns.All.Where(c => c.Name == amount.Column || c.Name == amount.In || c.Name == amount.Out).ToArray();
-        if (money.FirstOrDefault(c => c.Ambiguous is not null)?.Ambiguous is { } ambiguous)
+        if (ColumnsOf(amount).FirstOrDefault(c => c.Ambiguous is not null)?.Ambiguous is { } ambiguous)
         {
             return $"'{ambiguous}' can be read in two ways, with a decimal or a thousands separator. "
                 + "Such lines are refused until you set \"decimal\" to \",\" or \".\" here.";
         }
 
-        var areWhole = money.Length > 0 && !money.Any(c => c.HasDecimals) && !columns.IsOfStatementFormat;
-        return areWhole && answers.Of(AnswerOption.Units) is null
+        return MayBeInMinorUnits(document)
             ? "No amount has decimals, and all are read as major units. If they are minor units, such as cents, "
                 + Wording.Of(cli: "add --units minor.", form: "set \"units\": \"minor\" in the mapping's amount.")
             : null;

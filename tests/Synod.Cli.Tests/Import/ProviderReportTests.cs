@@ -23,6 +23,19 @@ public sealed class ProviderReportTests
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Dollars} {answers}"));
 
     [Theory]
+    [InlineData(Dollars, true)]
+    [InlineData(Dollars + " --units major", false)]
+    [InlineData("--asset JPY --positive in", false)]
+    public async Task Balances_do_not_prove_the_unit_of_whole_amounts(string answers, bool isAsked)
+    {
+        var file = Encoding.UTF8.GetBytes("Date,Amount,Balance\n2025-11-13,1999,1999\n2025-11-14,499,2498\n2025-11-15,-98,2400\n");
+
+        var suggestion = await Downloads.SuggestAsync(file, answers);
+
+        Assert.Equal(isAsked, suggestion.Questions.Any(question => question.Text.Contains("minor units", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(Whole, Dollars, true)]
     [InlineData(Whole, Dollars + " --units major", false)]
     [InlineData(Whole, "--asset JPY --positive in", false)]
