@@ -6,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 using Synod.Client;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Orleans;
 
 namespace Synod.Benchmarks.Features;
 

@@ -113,7 +113,12 @@ internal static class AccountFeatures
         },
         new("grant: shorten", "ChangeGrant")
         {
-            Before = t => t.SubmitAsync(t.Books.Move(t.New, Cash, Credits) with { Expiries = [new TransferExpiry(0, GrantExpiry)] }),
+            Before = async t =>
+            {
+                var wallet = AccountId.Parse(t.New);
+                await t.SubmitAsync(new OpenAccount(wallet, Euro));
+                await t.SubmitAsync(t.Books.Move(t.New, Cash, wallet) with { Expiries = [new TransferExpiry(0, GrantExpiry)] });
+            },
             Http = t => t.Patch($"grants/{t.New}", new { expiresAt = $"{Sooner}" }),
             Client = t => t.Client.ChangeGrantAsync(t.Ledger, new ChangeGrant(t.NewId, Sooner)),
             Grain = t => t.Grain.SubmitAsync([new ChangeGrant(t.NewId, Sooner)], default),

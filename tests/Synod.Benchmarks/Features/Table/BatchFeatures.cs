@@ -1,8 +1,6 @@
 using Synod.Client;
 using Synod.Ledger;
-using Synod.Runtime;
 using static Synod.Benchmarks.Features.FeatureBooks;
-using static Synod.Benchmarks.Features.Turn;
 
 namespace Synod.Benchmarks.Features;
 

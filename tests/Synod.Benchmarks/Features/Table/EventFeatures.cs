@@ -1,7 +1,5 @@
 using Synod.Client;
-using Synod.Ledger;
 using Synod.Runtime;
-using static Synod.Benchmarks.Features.FeatureBooks;
 using static Synod.Benchmarks.Features.Turn;
 
 namespace Synod.Benchmarks.Features;
@@ -113,7 +111,7 @@ internal static class EventFeatures
         After = DeleteAsync,
     };
 
-    private static Task DeleteAsync(Turn t) => t.Setup.DeleteWebhookAsync(t.Ledger, t.New);
+    private static Task<WebhookDetails> DeleteAsync(Turn t) => t.Setup.DeleteWebhookAsync(t.Ledger, t.New);
 
     private static string UrlOf(Turn t) => $"{t.ReceiverUrl}/{t.New}";
 }

@@ -1,9 +1,6 @@
 using System.Text.Json;
 using Synod.Client;
 using Synod.Ledger;
-using Synod.Runtime;
-using static Synod.Benchmarks.Features.FeatureBooks;
-using static Synod.Benchmarks.Features.Turn;
 
 namespace Synod.Benchmarks.Features;
 
@@ -98,7 +95,7 @@ internal static class LedgerFeatures
 
     private static Timestamp NextClosing(Turn t) => Timestamp.From(t.Books.NextClosing());
 
-    private static Task CreateAsync(Turn t) => t.Setup.CreateLedgerAsync(t.NewLedger, t.Books.Shards);
+    private static Task<Written<LedgerSummary>> CreateAsync(Turn t) => t.Setup.CreateLedgerAsync(t.NewLedger, t.Books.Shards);
 
     private static async Task CreateDeletedAsync(Turn t)
     {

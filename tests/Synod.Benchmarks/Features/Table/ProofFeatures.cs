@@ -1,5 +1,3 @@
-using Synod.Client;
-using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Benchmarks.Features.FeatureBooks;
 using static Synod.Benchmarks.Features.Turn;

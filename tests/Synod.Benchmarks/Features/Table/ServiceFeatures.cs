@@ -1,7 +1,4 @@
 using Synod.Client;
-using Synod.Ledger;
-using Synod.Runtime;
-using static Synod.Benchmarks.Features.FeatureBooks;
 using static Synod.Benchmarks.Features.Turn;
 
 namespace Synod.Benchmarks.Features;
@@ -118,5 +115,5 @@ internal static class ServiceFeatures
 
     private static Feature Get(string name, string operation, string path) => Row(name, operation) with { Http = t => t.Get(path) };
 
-    private static Task CreateKeyAsync(Turn t) => t.Setup.CreateKeyAsync(new NewKey(t.New, ["read"]));
+    private static Task<KeyDetails> CreateKeyAsync(Turn t) => t.Setup.CreateKeyAsync(new NewKey(t.New, ["read"]));
 }
