@@ -122,3 +122,24 @@ internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
             : null;
     }
 }
+
+/// <summary>
+/// Builds the receipts of the first of some entries. It stops when a page is full, and at an entry that the shard's local state lacks.
+/// </summary>
+/// <param name="Positions">The entries' positions in the shard's tree.</param>
+internal sealed record FindEntryReceipts(ulong[] Positions) : ShardQuestion<string[]>
+{
+    /// <summary>Returns at least one receipt, for entries that are known to be committed.</summary>
+    public static async Task<IReadOnlyList<string>> OfChosenAsync(IShard shard, ulong[] positions, CancellationToken cancellationToken)
+    {
+        var receipts = await shard.AskAsync(new FindEntryReceipts(positions), cancellationToken);
+        return receipts.Length > 0 ? receipts : [await FindEntryReceipt.OfChosenAsync(shard, positions[0], cancellationToken)];
+    }
+
+    internal override async ValueTask<string[]> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        var size = shard.Read(state => state.TreeSize);
+        return await shard.ReceiptsAsync(Positions.TakeWhile(position => position < size), cancellationToken);
+    }
+}

@@ -115,9 +115,12 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
     {
         var page = await shard.AskAsync(new ReadStatement(Id, from, LinesAtOnce, IsOldestFirst: true), cancellationToken);
         var posted = page!.Lines.Where(line => line.Place.Index < end && line.HasPosted).Select(line => line.Place.Index);
-        foreach (var some in posted.Chunk(ReceiptsAtOnce))
+        ulong[] left = [.. posted];
+        while (left.Length > 0)
         {
-            file.AppendJoin("", await Task.WhenAll(some.Select(at => FindEntryReceipt.OfChosenAsync(shard, at, cancellationToken))));
+            var receipts = await FindEntryReceipts.OfChosenAsync(shard, [.. left.Take(ReceiptsAtOnce)], cancellationToken);
+            file.AppendJoin("", receipts);
+            left = left[receipts.Count..];
         }
 
         return page.Next;

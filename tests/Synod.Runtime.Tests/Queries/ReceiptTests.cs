@@ -110,6 +110,35 @@ public class ReceiptTests
     }
 
     [Fact]
+    public async Task A_statement_asks_for_many_receipts_at_once_and_they_equal_the_single_ones()
+    {
+        const int Postings = 300;
+        await using var bank = await StartAsync();
+        await bank.Ledger.SubmitAsync([.. Enumerable.Range(0, Postings).Select(i => Pay($"t{i}", null, (On(0, 0), On(0, 1), 1)))], default);
+        var requests = 0;
+        bank.Shards[0].BeforeQuestion = _ => Task.FromResult(requests++);
+
+        var proof = await bank.Ledger.AskAsync(new ProveBalance(On(0, 1), 0), default);
+
+        Assert.InRange(requests, 1, 15);
+        var parts = ReceiptBundle.Parse(proof!.File!).Parts;
+        Assert.Equal(Postings + 2, parts.Count);
+        foreach (var part in parts)
+        {
+            Assert.Equal(await bank.Shards[0].AskAsync(new FindEntryReceipt(part.Index), default), part.ToString());
+        }
+    }
+
+    [Fact]
+    public async Task Many_receipts_end_before_an_entry_that_the_shard_lacks()
+    {
+        await using var bank = await StartAsync();
+
+        Assert.Equal(2, (await bank.Shards[0].AskAsync(new FindEntryReceipts([0, 1, 1_000_000, 2]), default)).Length);
+        await Assert.ThrowsAsync<CorruptRecordException>(() => FindEntryReceipts.OfChosenAsync(bank.Shards[0], [1_000_000], default));
+    }
+
+    [Fact]
     public async Task Long_statements_are_made_one_at_a_time()
     {
         // With 64 transfers each, a page has some 300 postings, and three pages make a long statement (ProveBalance.LongStatement).
@@ -119,9 +148,9 @@ public class ReceiptTests
         var payments = Enumerable.Range(0, Postings).Select(i => Pay($"t{i}", null, transfers));
         Assert.All(await bank.Ledger.SubmitAsync([.. payments], default), result => Assert.IsType<CommandResult.Done>(result));
         var (receipts, atOnce, most) = (0, 0, 0);
-        bank.Shards[0].Lacks = _ => Interlocked.Increment(ref receipts) < 0;
         bank.Shards[0].BeforeQuestion = async question =>
         {
+            Interlocked.Add(ref receipts, (question as FindEntryReceipts)?.Positions.Length ?? 0);
             if (question is ReadStatement { Place: > 750 })
             {
                 // Waits until the other statement has its first page, and then long enough for it to get here too.

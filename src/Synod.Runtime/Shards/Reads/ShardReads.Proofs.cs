@@ -14,14 +14,53 @@ internal sealed partial class ShardReads
     public async ValueTask<string> ReceiptAsync(ulong entry, bool isOneOfMany, CancellationToken cancellationToken)
     {
         var block = await _blocks.OfEntryAsync(entry, cancellationToken);
+        return (await ProveAsync([(block, entry)], isOneOfMany, cancellationToken))[0];
+    }
 
+    /// <summary>Builds the receipts of a list's first entries, as many as fit on a page. Each tile is read once.</summary>
+    public async ValueTask<string[]> ReceiptsAsync(IEnumerable<ulong> entries, CancellationToken cancellationToken)
+    {
+        var page = new List<(ReadBlock Block, ulong Entry)>();
+        long room = PageRoom;
+        await foreach (var entry in _blocks.ReadAheadAsync(entries, entry => entry, cancellationToken))
+        {
+            var block = await _blocks.OfEntryAsync(entry, cancellationToken);
+            page.Add((block, entry));
+            room -= block.BytesOf(entry).Length;
+            if (room <= 0)
+            {
+                break;
+            }
+        }
+
+        return await ProveAsync(page, isOneOfMany: true, cancellationToken);
+    }
+
+    private async ValueTask<string[]> ProveAsync(
+        List<(ReadBlock Block, ulong Entry)> entries, bool isOneOfMany, CancellationToken cancellationToken)
+    {
+        // The checkpoints come first, because a tile that is read before one of them may lack its newest hashes.
+        var signed = await Task.WhenAll(entries.Select(one => FindProvingRowAsync(one.Block, one.Entry, isOneOfMany, cancellationToken)));
+        var ids = entries.SelectMany((one, i) => InclusionProof.TilesFor(one.Entry, EndOf(signed[i])));
+        var tiles = await TilesAsync(ids, cancellationToken);
+        var notes = signed.Select(row => row.Checkpoint).Distinct().ToDictionary(note => note, SignedNote.Parse);
+        return [.. entries.Zip(signed, ReceiptOf)];
+
+        string ReceiptOf((ReadBlock Block, ulong Entry) one, BlockRow row)
+        {
+            var path = InclusionProof.Build(one.Entry, EndOf(row), tiles);
+            return new Receipt(one.Block.BytesOf(one.Entry), one.Entry, path, notes[row.Checkpoint]).ToString();
+        }
+    }
+
+    private async Task<BlockRow> FindProvingRowAsync(ReadBlock block, ulong entry, bool isOneOfMany, CancellationToken cancellationToken)
+    {
         // An entry from before a recovery with data loss is proved against a checkpoint from after the latest such recovery. The reason is
         // that each such recovery gives the log a new name (origin), and all proofs in one file must name the same log. A consortium ledger
         // never changes its origin.
         var isEarlier = _chain.Read(s => s.Signers.Members is null && s.Signers.TimelineOf(entry + 1) != s.Signers.Newest!.Timeline);
         var row = isEarlier ? await FirstOfPresentKeyAsync(cancellationToken) : block.Row;
-        var signed = await FindProvingRowAsync(row, isOneOfMany, cancellationToken);
-        return await ReceiptAsync(block, entry, EndOf(signed), SignedNote.Parse(signed.Checkpoint), cancellationToken);
+        return await FindProvingRowAsync(row, isOneOfMany, cancellationToken);
     }
 
     /// <summary>
@@ -34,12 +73,9 @@ internal sealed partial class ShardReads
     /// <summary>Loads the tiles (fixed-size groups of Merkle tree hashes) that a proof is built from.</summary>
     public async ValueTask<Func<TileId, IReadOnlyList<Hash256>?>> TilesAsync(IEnumerable<TileId> ids, CancellationToken cancellationToken)
     {
-        var tiles = new Dictionary<TileId, IReadOnlyList<Hash256>?>();
-        foreach (var tile in ids)
-        {
-            tiles[tile] = await _chain.Index.TileAsync(Key, tile, cancellationToken);
-        }
-
+        TileId[] distinct = [.. ids.Distinct()];
+        var hashes = await Task.WhenAll(distinct.Select(tile => _chain.Index.TileAsync(Key, tile, cancellationToken).AsTask()));
+        var tiles = distinct.Zip(hashes).ToDictionary();
         return tile => tiles[tile];
     }
 
