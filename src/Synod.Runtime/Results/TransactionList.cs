@@ -130,8 +130,12 @@ public sealed record TransactionFilter
         && (Reversed is null || Reversed == view.Reversals.Count > 0)
         && Metadata.Pairs.All(pair => view.Metadata?.Pairs.Contains(pair) == true)
         && !Without.Any(key => view.Metadata?.Has(key) == true)
-        && (Search.Length == 0 || _search.IsIn(view.Creation.Id.Value) || _search.IsIn(view.Creation.Reference.Value)
-            || view.Metadata?.Pairs.Any(pair => _search.IsIn(pair.Value)) == true);
+        && (Search.Length == 0 || HasText(view.Creation, view.Metadata));
+
+    /// <summary>True if a transaction's id, its reference or a value of its metadata contains <see cref="Search"/>.</summary>
+    internal bool HasText(TransactionEntry entry, Metadata? metadata) =>
+        _search.IsIn(entry.Id.Value) || _search.IsIn(entry.Reference.Value)
+        || metadata?.Pairs.Any(pair => _search.IsIn(pair.Value)) == true;
 
     // Adds up the net debits of the accounts that lose money, so money that only passes through an account counts once.
     private static BigInteger SumOf(IEnumerable<Transfer> transfers)

@@ -88,6 +88,20 @@ public class SearchTextTests
         Assert.Equal("source", Assert.Single(byId.Accounts).Account.Id.Value);
     }
 
+    [Fact]
+    public async Task A_transaction_is_found_by_its_newest_metadata_only()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await server.SubmitOneAsync(Machine.Pay("t", "world", "a", 1) with { Metadata = Named("Ada") });
+        await server.SubmitOneAsync(new ChangeMetadata(TransactionId.Parse("t"), Named("Grace")));
+
+        Assert.Equal((0, 1), (await CountAsync("ada"), await CountAsync("grace")));
+
+        async Task<int> CountAsync(string text) =>
+            (await server.AskAsync(Machine.Bank, new ListTransactions(new() { Search = text }, null, 100), default)).Transactions.Count;
+    }
+
     private static SubmitTransaction Pay(int number) => Machine.Pay($"{number}", "source", $"{number}", 1);
 
     private static Metadata Named(string name)

@@ -88,9 +88,14 @@ internal sealed partial class TransactionLists(ShardReads shard)
         var places = fitting.Count == 0 ? null : await shard.PlacesOfAsync(fitting.ConvertAll(made => made.Id), cancellationToken);
         await shard.Blocks.PrefetchAsync(places?.Values ?? [], cancellationToken);
         await originals.PrefetchAsync(fitting, cancellationToken);
-        foreach (var id in fitting.Select(made => made.Id))
+        foreach (var made in fitting)
         {
-            var then = await shard.AsItWasAsync(places![id], listed.Size, cancellationToken);
+            var then = await shard.AsItWasAsync(places![made.Id], listed.Size, cancellationToken);
+            if (filter.Search.Length > 0 && !await HasTextAsync(filter, made, then, cancellationToken))
+            {
+                continue;
+            }
+
             var view = await shard.ViewAsync(then, listed.Seen, listed.Size, cancellationToken);
             view = view with { Assets = await shard.AssetsOfAsync(view.Creation, cancellationToken) };
             if (filter.Fits(view))
@@ -100,6 +105,15 @@ internal sealed partial class TransactionLists(ShardReads shard)
         }
 
         return views;
+    }
+
+    // No index knows texts, so nearly all candidates fail here. The check needs only the newest metadata, which costs less than a view.
+    private async ValueTask<bool> HasTextAsync(
+        TransactionFilter filter, TransactionEntry made, TransactionPlace place, CancellationToken cancellationToken)
+    {
+        var version = place.Changed ?? place.Creation;
+        var block = await shard.Blocks.OfEntryAsync(version, cancellationToken);
+        return filter.HasText(made, block.AttachmentOf(version)?.Metadata);
     }
 
     // True if a page may stop at its time or search limit. Callers that ask by id or reference expect all results on one page, however slow
