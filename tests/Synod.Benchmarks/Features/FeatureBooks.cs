@@ -70,6 +70,11 @@ internal sealed class FeatureBooks(int shards, int size, ulong seed)
         .Select(_ => DrawCustomer())
         .First(customer => Placement.ShardOf(customer, shards) == Placement.ShardOf(account, shards));
 
+    /// <summary>An account id that begins with a prefix, and belongs to the shard of another account.</summary>
+    public AccountId NameOnShardOf(AccountId account, string prefix) => Enumerable.Range(0, int.MaxValue)
+        .Select(number => AccountId.Parse($"{prefix}:{number}"))
+        .First(id => Placement.ShardOf(id, shards) == Placement.ShardOf(account, shards));
+
     /// <summary>The number in the id, the reference and the metadata of one of the payments.</summary>
     public long DrawPayment() => _paymentsDrawn++ * Stride % (Payments * size);
 

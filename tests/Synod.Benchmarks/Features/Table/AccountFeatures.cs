@@ -115,7 +115,7 @@ internal static class AccountFeatures
         {
             Before = async t =>
             {
-                var wallet = AccountId.Parse(t.New);
+                var wallet = t.Books.NameOnShardOf(Cash, t.New);
                 await t.SubmitAsync(new OpenAccount(wallet, Euro));
                 await t.SubmitAsync(t.Books.Move(t.New, Cash, wallet) with { Expiries = [new TransferExpiry(0, GrantExpiry)] });
             },
