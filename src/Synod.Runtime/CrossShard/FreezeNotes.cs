@@ -7,8 +7,8 @@ namespace Synod.Runtime;
 internal static class FreezeNotes
 {
     /// <summary>
-    /// Brings a shard's note of an account up to date. Returns false if it must be repeated. The account is read after the note, and both
-    /// again after a write. So concurrent changes leave the note of the last one.
+    /// Brings a shard's note of an account up to date. Returns false if it must be repeated. The account is read after the note, which
+    /// is replaced only if nobody else has. It is replaced even with the same text, so that the late write of an older status fails.
     /// </summary>
     /// <param name="own">The account's shard.</param>
     /// <param name="home">The shard that keeps the note.</param>
@@ -23,14 +23,11 @@ internal static class FreezeNotes
             return true;
         }
 
-        var text = FreezeNote.TextOf((await own.ReadAccountsAsync([account], CancellationToken.None))[0].View!.Account);
-        if (note?.Value == text)
-        {
-            return true;
-        }
-
-        await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], CancellationToken.None);
-        return false;
+        // A new note freezes nothing, because an unfreezing that finds no note does not stop its late write.
+        var current = (await own.ReadAccountsAsync([account], CancellationToken.None))[0].View!.Account;
+        var text = FreezeNote.TextOf(note is null ? current with { Status = AccountStatus.Open } : current);
+        var results = await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], CancellationToken.None);
+        return note is not null && results[0] is CommandResult.Done;
     }
 
     /// <summary>
@@ -57,7 +54,7 @@ internal static class FreezeNotes
 
     private static async Task<bool> TryKeepUpdatingAsync(AccountId account, IShard own, IShard home, Contention patience)
     {
-        // The first try normally writes the note, and the second finds it up to date.
+        // A missing note takes two tries, with no need for a pause between them.
         for (var tries = 1; !await TryUpdateAsync(account, own, home, mayCreate: true); tries++)
         {
             if (patience.IsOver)

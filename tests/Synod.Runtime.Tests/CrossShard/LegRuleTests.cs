@@ -116,6 +116,58 @@ public class LegRuleTests
         Assert.Equal("60", await bank.BalanceAsync(Shop));
     }
 
+    [Fact]
+    public async Task The_late_note_of_a_crashed_router_does_not_hold_back_an_unfrozen_account()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        await ChangeAsync(bank, AccountStatus.Frozen);
+        var date = new PendingTerms { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(1)) };
+        var fee = Dinner with { Id = TransactionId.Parse("fee"), Pending = date, PastFreeze = true };
+        var late = await CrashBeforeNoteAsync(bank, fee, "debit");
+        await bank.Shards[0].SubmitAsync([new AbortTransaction(fee.Id, 1)], default, default);
+        await ChangeAsync(bank, AccountStatus.Open);
+
+        await bank.Shards[0].SubmitAsync([late], default, default);
+
+        await bank.SubmitAsync(Dinner with { Pending = date });
+        Assert.Equal("60", await PaidWhenDueAsync(bank));
+    }
+
+    [Fact]
+    public async Task The_late_note_of_a_crashed_unfreezing_does_not_undo_the_next_freeze()
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
+        await bank.SubmitAsync(Dinner with { Pending = new() { PostAt = Timestamp.From(bank.Time.GetUtcNow().AddMinutes(1)) } });
+        await ChangeAsync(bank, AccountStatus.Frozen);
+        var late = await CrashBeforeNoteAsync(bank, new ChangeAccount(Bob, null) { Status = AccountStatus.Open }, "none");
+        await ChangeAsync(bank, AccountStatus.Frozen);
+
+        await bank.Shards[0].SubmitAsync([late], default, default);
+
+        Assert.Equal("0", await PaidWhenDueAsync(bank));
+    }
+
+    // Stops the command's router for good, and returns the note that it was sending.
+    private static async Task<Command> CrashBeforeNoteAsync(ShardedBank bank, Command command, string side)
+    {
+        var note = new TaskCompletionSource<Command>();
+        bank.Shards[0].Before = sent => sent is ChangeSetting change && change.Value == $"{Bob} {side}" && note.TrySetResult(sent)
+            ? new TaskCompletionSource().Task
+            : Task.CompletedTask;
+        _ = bank.SubmitAsync(command);
+        await bank.Time.AdvanceUntilAsync(TimeSpan.FromMilliseconds(20), () => note.Task.IsCompleted);
+        return await note.Task;
+    }
+
+    private static async Task<string> PaidWhenDueAsync(ShardedBank bank)
+    {
+        bank.Time.Advance(TimeSpan.FromMinutes(2));
+        await bank.Shards[0].SubmitAsync([Pay("later", null, (First, On(0, 2), 1))], default, default);
+        return await bank.BalanceAsync(Shop);
+    }
+
     private static async Task ChangeAsync(ShardedBank bank, AccountStatus status)
     {
         var change = bank.SubmitAsync(new ChangeAccount(Bob, null) { Status = status });
