@@ -107,7 +107,8 @@ internal static class BatchOrder
         return true;
     }
 
-    private static bool MayDependOnOrder(CommandResult result) => result is CommandResult.Refused
+    /// <summary>True for a refusal that an earlier command could have prevented.</summary>
+    public static bool MayDependOnOrder(CommandResult result) => result is CommandResult.Refused
     {
         Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound
             or RefusalCode.AccountNotEmpty or RefusalCode.DebitLimitExceeded,

@@ -2,8 +2,8 @@ namespace Synod.Runtime;
 
 /// <summary>
 /// Retries the commands that one shard has refused because of prepared legs (<see cref="Hold"/>s), until no result depends on those legs.
-/// Each round examines an account once, and resends in one call all commands that no undecided leg blocks. The commands must have no
-/// prepared legs of their own, because waiting with those could deadlock.
+/// Each round examines an account once, and resends in one call all commands that no undecided leg blocks. Refused commands with a
+/// common account keep their order. The commands must have no prepared legs of their own, because waiting with those could deadlock.
 /// </summary>
 /// <param name="patience">Limits the time, and paces the waiting.</param>
 internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, Validity validity, Contention patience)
@@ -21,67 +21,117 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
         var items = commands.Zip(results, (command, result) => new Item(command, result)).ToArray();
         try
         {
-            while (Array.FindAll(items, item => item.Doubted is not null) is [_, ..] open)
+            while (FindOpen(items) is [_, ..] open)
             {
                 await RunRoundAsync(open);
             }
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            return Array.ConvertAll(items, item => item.Doubted is null ? item.Result : ServiceAnswer.NotExecuted(e));
+            FindOpen(items).ForEach(item => item.Result = ServiceAnswer.NotExecuted(e));
         }
 
         return Array.ConvertAll(items, item => item.Result);
     }
 
-    private async Task RunRoundAsync(Item[] open)
+    // Returns the refused commands that prepared legs may still let pass, directly or through an earlier command.
+    private static List<Item> FindOpen(Item[] items)
+    {
+        var open = new List<Item>();
+        var unsettled = new HashSet<AccountId>();
+        var previewed = new HashSet<AccountId>();
+        foreach (var item in items)
+        {
+            if (item.Result is CommandResult.Previewed)
+            {
+                previewed.UnionWith(item.Accounts);
+            }
+
+            // The refusal may be due to a leg that was only previewed. Resent without that leg, the command would count its money again.
+            if (item.Refusal is not { } why || previewed.Overlaps(item.Accounts))
+            {
+                continue;
+            }
+
+            if (why.MayPass || (BatchOrder.MayDependOnOrder(item.Result) && unsettled.Overlaps(item.Accounts)))
+            {
+                open.Add(item);
+                unsettled.UnionWith(item.Accounts);
+            }
+        }
+
+        return open;
+    }
+
+    private async Task RunRoundAsync(List<Item> open)
     {
         if (patience.IsOver)
         {
-            Array.ForEach(open, item => item.Result = Contention.GivenUp(item.Doubted!));
+            open.ForEach(item => item.Result = Contention.GivenUp(item.Refusal));
             return;
         }
 
-        var blockers = await FindBlockersAsync(open);
-        var ready = Array.FindAll(open, item => TryMakeReady(item, blockers[item.Doubted!.Held!.Value]));
+        var ready = SelectReady(open, await FindBlockersAsync(open));
         if (ready is not [])
         {
-            var results = await shard.SubmitAsync(Array.ConvertAll(ready, item => item.Command), validity, CancellationToken.None);
+            var results = await shard.SubmitAsync(ready.ConvertAll(item => item.Command), validity, CancellationToken.None);
             foreach (var (item, result) in ready.Zip(results))
             {
                 item.Result = result;
                 item.HasWaited = false;
             }
         }
-        else if (Array.Exists(open, item => item.HasWaited))
+        else if (open.Exists(item => item.HasWaited))
         {
             await patience.PauseAsync(CancellationToken.None);
         }
     }
 
-    private async Task<Dictionary<AccountId, IReadOnlyList<Hold>?>> FindBlockersAsync(Item[] open)
+    private async Task<Dictionary<AccountId, IReadOnlyList<Hold>?>> FindBlockersAsync(List<Item> open)
     {
-        Refusal[] refusals = [.. open.Select(item => item.Doubted!).DistinctBy(why => why.Held)];
+        Refusal[] refusals = [.. open.Select(item => item.Refusal!).Where(why => why.MayPass).DistinctBy(why => why.Held)];
         var blockers = await Task.WhenAll(
             refusals.Select(why => ContentionOf(why.Held!.Value).FindBlockersAsync(shard, why, CancellationToken.None).AsTask()));
         return refusals.Zip(blockers).ToDictionary(pair => pair.First.Held!.Value, pair => pair.Second);
     }
 
-    // Returns true if the command is to be resent now. Otherwise it waits, or its refusal is final.
-    private bool TryMakeReady(Item item, IReadOnlyList<Hold>? blockers)
+    // Returns the commands to resend now. Each of the others waits, or its refusal is final.
+    private List<Item> SelectReady(List<Item> open, Dictionary<AccountId, IReadOnlyList<Hold>?> blockersByAccount)
     {
-        if (blockers is { Count: > 0 })
+        var ready = new List<Item>();
+        var waiting = new HashSet<AccountId>();
+        var resent = new HashSet<AccountId>();
+        foreach (var item in open)
         {
-            item.HasWaited = true;
-            return false;
+            var blockers = item.Refusal!.Held is { } held ? blockersByAccount[held] : null;
+            if (blockers is { Count: > 0 } || waiting.Overlaps(item.Accounts))
+            {
+                item.HasWaited = true;
+                waiting.UnionWith(item.Accounts);
+            }
+            else if (TryMakeReady(item, blockers) || resent.Overlaps(item.Accounts))
+            {
+                ready.Add(item);
+                resent.UnionWith(item.Accounts);
+            }
+            else
+            {
+                item.IsFinal = true;
+            }
         }
 
+        return ready;
+    }
+
+    // Returns true if a command that nothing blocks may now get another result.
+    private bool TryMakeReady(Item item, IReadOnlyList<Hold>? blockers)
+    {
         if (blockers is not null || item.HasWaited)
         {
             return true;
         }
 
-        if (item.Doubted!.Code == RefusalCode.Unsettled)
+        if (item.Refusal!.Code == RefusalCode.Unsettled)
         {
             // Only the legs of pending transactions are left. The command says so, and the shard no longer waits for them.
             var legs = new ValueList<NewestLeg>([.. _accounts.Values.SelectMany(account => account.CheckedLegs)]);
@@ -89,7 +139,6 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
             return true;
         }
 
-        item.IsFinal = true;
         return false;
     }
 
@@ -100,6 +149,9 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
     {
         public Command Command { get; set; } = command;
 
+        /// <summary>The accounts that order the command among the others. Only payments and their steps are retried together.</summary>
+        public AccountId[] Accounts { get; } = [.. TransfersOf(command).SelectMany(t => new[] { t.Debit, t.Credit })];
+
         public CommandResult Result { get; set; } = result;
 
         /// <summary>True if undecided legs were found after the refusal. It is out of date once they have ended.</summary>
@@ -107,7 +159,15 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
 
         public bool IsFinal { get; set; }
 
-        /// <summary>The refusal, while prepared legs may still change it; otherwise null.</summary>
-        public Refusal? Doubted => !IsFinal && Result is CommandResult.Refused { Why: { MayPass: true } why } ? why : null;
+        /// <summary>The refusal, unless it was found to be final; otherwise null.</summary>
+        public Refusal? Refusal => !IsFinal && Result is CommandResult.Refused refused ? refused.Why : null;
+
+        private static IEnumerable<Transfer> TransfersOf(Command command) => command switch
+        {
+            SubmitTransaction submit => submit.Transfers,
+            PrepareTransaction prepare => prepare.Transfers,
+            DecideTransaction decide => TransfersOf(decide.Transaction),
+            _ => Array.Empty<Transfer>(),
+        };
     }
 }

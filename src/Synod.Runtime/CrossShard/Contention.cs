@@ -26,8 +26,8 @@ internal sealed class Contention(LegReconciler reconciler, TimeSpan timeout, Tim
     /// <summary>
     /// Returns the "overloaded" result for a command that unfinished cross-shard transactions have blocked until its timeout.
     /// </summary>
-    public static CommandResult.Failed GivenUp(Refusal why) => new(new UnavailableException(
-        UnavailableReason.Overloaded, $"Cross-shard transactions in progress block this request. Try again. {why.Detail}"));
+    public static CommandResult.Failed GivenUp(Refusal? why) => new(new UnavailableException(
+        UnavailableReason.Overloaded, $"Cross-shard transactions in progress block this request. Try again. {why?.Detail}".TrimEnd()));
 
     /// <summary>
     /// Examines a refused account's prepared legs (amounts set aside for cross-shard transactions), and commits or releases those that are

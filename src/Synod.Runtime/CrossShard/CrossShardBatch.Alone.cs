@@ -6,14 +6,38 @@ namespace Synod.Runtime;
 /// </content>
 internal sealed partial class CrossShardBatch
 {
-    private async Task RunAloneAsync(int[] rows, Validity validity)
-    {
-        if (rows is [])
-        {
-            return;
-        }
+    private Task RunAloneAsync(int[] rows, Validity validity) =>
+        rows is [] ? Task.CompletedTask : RunAloneAsync(rows, validity, confirmed: []);
 
-        var (lastAborts, assets) = await FindConfirmedFactsAsync(rows);
+    // A deposed leader may not know an account. So an account counts as missing only after its shard has confirmed its leadership. Only the
+    // transactions that need a confirmation wait for it, and stay without a result if it throws.
+    private async Task RunAloneAsync(int[] rows, Validity validity, int[] confirmed)
+    {
+        var transactions = Array.ConvertAll(rows, row => (IdOf(row), _rows[row].Home, new TransferList(TransactionOf(row).Transfers)));
+        var (lastAborts, assets) = await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
+        await Task.WhenAll(rows.GroupBy(ShardToConfirm).Select(async group =>
+        {
+            if (group.Key is not { } shard)
+            {
+                await RunWithFactsAsync([.. group], lastAborts, assets, validity);
+                return;
+            }
+
+            await _ledger.Shards[shard].ConfirmAsync(CancellationToken.None);
+            await RunAloneAsync([.. group], validity, [.. confirmed, shard]);
+        }));
+
+        // A refusal names the first missing account.
+        int? ShardToConfirm(int row) => AccountsOf(row)
+            .Where(account => !assets.ContainsKey(account))
+            .Take(1)
+            .Select(account => (int?)_ledger.Layout.ShardOf(account))
+            .FirstOrDefault(shard => !confirmed.Contains(shard!.Value));
+    }
+
+    private async Task RunWithFactsAsync(
+        int[] rows, Dictionary<TransactionId, int> lastAborts, Dictionary<AccountId, Asset> assets, Validity validity)
+    {
         await Task.WhenAll(rows
             .GroupBy(row => (_rows[row].Home, IsAsked: _batch.IsKnown(_rows[row].Number) || RefusalOf(row) is not null))
             .Select(group => RunAllAsync(_ledger.Shards[group.Key.Home], [.. group], group.Key.IsAsked)));
@@ -36,21 +60,5 @@ internal sealed partial class CrossShardBatch
                 _ledger, command, command.Id, home, new TransferList(command.Transfers), before, validity);
             _results.TryAnswer(_rows[row].Number, new Answer(await transaction.RunAsync()));
         }
-    }
-
-    // A deposed leader may not know an account. So an account counts as missing only after its shard has confirmed its leadership.
-    private async Task<(Dictionary<TransactionId, int> LastAborts, Dictionary<AccountId, Asset> Assets)> FindConfirmedFactsAsync(int[] rows)
-    {
-        var transactions = Array.ConvertAll(rows, row => (IdOf(row), _rows[row].Home, new TransferList(TransactionOf(row).Transfers)));
-        var facts = await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
-        var missing = rows.SelectMany(AccountsOf).Where(account => !facts.Assets.ContainsKey(account));
-        int[] doubted = [.. missing.Select(account => _ledger.Layout.ShardOf(account)).Distinct()];
-        if (doubted is [])
-        {
-            return facts;
-        }
-
-        await Task.WhenAll(doubted.Select(shard => _ledger.Shards[shard].ConfirmAsync(CancellationToken.None).AsTask()));
-        return await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
     }
 }

@@ -71,9 +71,16 @@ internal sealed partial class CrossShardBatch
             return;
         }
 
-        var results = new CommandResult?[_rows.Length];
+        if (patience.IsOver)
+        {
+            Advance(Step.Check, row => End(_rows[row], new Answer(Contention.GivenUp(_rows[row].Refusal))));
+            return;
+        }
+
+        var results = Array.ConvertAll<Row, CommandResult?>(
+            _rows, row => row.IsRefusalCurrent ? new CommandResult.Refused(row.Refusal!) : null);
         var preview = validity with { IsPreview = true };
-        await Task.WhenAll(rows.GroupBy(row => _rows[row].RefusedBy).Select(async ofShard =>
+        await Task.WhenAll(rows.Where(row => results[row] is null).GroupBy(row => _rows[row].RefusedBy).Select(async ofShard =>
         {
             int[] some = [.. ofShard.Take(BatchSyntax.MaxItemsTogether)];
             var commands = new ContendedCommands(_ledger, _ledger.Shards[ofShard.Key], preview, patience);
@@ -83,16 +90,21 @@ internal sealed partial class CrossShardBatch
             }
         }));
 
+        var passed = new HashSet<AccountId>();
         var changing = new HashSet<AccountId>();
         foreach (var row in rows)
         {
-            _rows[row].Next = AfterCheck(row, results[row], changing);
+            AccountId[] accounts = [.. AccountsOf(row)];
+            var next = _rows[row].Next = AfterCheck(row, results[row], changing.Overlaps(accounts));
+            _rows[row].IsRefusalCurrent = next == Step.Check && results[row] is not null && !passed.Overlaps(accounts);
+            passed.UnionWith(next == Step.Prepare ? accounts : []);
+            changing.UnionWith(next is Step.Prepare or Step.Check ? accounts : []);
         }
     }
 
     /// <param name="result">The result of the check; null if the preview had no room for it.</param>
-    /// <param name="changing">The accounts of the earlier transactions that have passed this round's check.</param>
-    private Step AfterCheck(int row, CommandResult? result, HashSet<AccountId> changing)
+    /// <param name="isBehind">True if an earlier transaction with a common account has passed this round's check, or waits.</param>
+    private Step AfterCheck(int row, CommandResult? result, bool isBehind)
     {
         switch (result)
         {
@@ -103,10 +115,9 @@ internal sealed partial class CrossShardBatch
             case CommandResult.Refused { Why: { Code: not RefusalCode.Undecided, Item: null } why }:
                 // The preview has counted the earlier transactions, which may yet fail, and has missed the money that they will bring.
                 _rows[row].Refusal = why;
-                return changing.Overlaps(AccountsOf(row)) ? Step.Check : Step.Refuse;
+                return isBehind ? Step.Check : Step.Refuse;
             default:
                 // The check has passed, or says nothing about this transaction, as when the whole preview was too large.
-                changing.UnionWith(AccountsOf(row));
                 return Step.Prepare;
         }
     }

@@ -327,6 +327,9 @@ internal sealed partial class CrossShardBatch
         public Refusal? Refusal;
         public int RefusedBy;
 
+        // True if the refusal comes from a check, and no earlier transaction with a common account has passed a check since.
+        public bool IsRefusalCurrent;
+
         // True if an earlier round's attempt was refused.
         public bool WasRefused;
 

@@ -130,7 +130,7 @@ public sealed partial class LedgerShards(
             {
                 results.TryAnswer(numbers[i], answer);
             }
-            else if (refused.Why.MayPass)
+            else if (refused.Why.MayPass || (contended is not [] && BatchOrder.MayDependOnOrder(refused)))
             {
                 contended.Add((numbers[i], refused));
             }
@@ -167,7 +167,7 @@ public sealed partial class LedgerShards(
 
     /// <summary>
     /// Retries the commands that may have been refused only because they ran before an earlier command of the batch (see
-    /// <see cref="BatchOrder"/>), until none is left or the submit timeout has passed.
+    /// <see cref="BatchOrder"/>), until none is left. If the time runs out or a retry fails, they fail, since their refusals may be wrong.
     /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> RunOvertakenAsync(
         IReadOnlyList<Command> commands, CommandResult[] results, IReadOnlyList<int> overtaken, long start,
@@ -190,11 +190,20 @@ public sealed partial class LedgerShards(
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
-            // The retry failed. The commands that were to be retried keep their refusals, and the results of the others must still be
-            // returned.
+            return Fail(_ => ServiceAnswer.NotExecuted(e));
         }
 
-        return results;
+        return Fail(Contention.GivenUp);
+
+        CommandResult[] Fail(Func<Refusal, CommandResult> failure)
+        {
+            foreach (var i in overtaken)
+            {
+                results[i] = failure(((CommandResult.Refused)results[i]).Why);
+            }
+
+            return results;
+        }
     }
 
     /// <summary>Executes commands concurrently.</summary>

@@ -130,6 +130,6 @@ public class BatchOrderTests
             [Pay("p", new PendingTerms(null), (On(0, 0), On(2, 1), 10)), new PostPending(TransactionId.Parse("p"), null)], default);
 
         Assert.IsType<CommandResult.Done>(results[0]);
-        Assert.Equal(RefusalCode.TransactionNotFound, Assert.IsType<CommandResult.Refused>(results[1]).Why.Code);
+        Assert.IsType<UnavailableException>(Assert.IsType<CommandResult.Failed>(results[1]).Why);
     }
 }

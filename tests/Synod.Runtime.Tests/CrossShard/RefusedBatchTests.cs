@@ -7,6 +7,7 @@ namespace Synod.Runtime.Tests;
 public class RefusedBatchTests
 {
     private const string Poor = nameof(RefusalCode.InsufficientFunds);
+    private const string Unavailable = nameof(UnavailableException);
 
     private static readonly AccountId[] Wallets = [.. Enumerable.Range(0, 9).Select(i => On(i % 3, 1 + (i / 3)))];
 
@@ -57,7 +58,7 @@ public class RefusedBatchTests
     }
 
     [Fact]
-    public async Task Missing_accounts_and_repeats_take_one_call_of_their_coordinator()
+    public async Task Missing_accounts_and_repeats_each_take_one_call_of_their_coordinator()
     {
         await using var bank = await StartWithTermAsync();
         SubmitTransaction[] paid = [.. Enumerable.Range(0, 100).Select(i => Pay($"t{i}", null, (On(0, 0), On(1, 1), 1)))];
@@ -67,7 +68,7 @@ public class RefusedBatchTests
         var cost = await CostAsync(bank, [.. Enumerable.Range(0, 100).Select(i => Pay($"u{i}", null, (On(0, 0), On(1, 9), 1))), .. paid]);
 
         Assert.Equal([.. paid.Select(_ => "AccountNotFound"), .. paid.Select(_ => "repeat")], cost.Results);
-        Assert.Equal((1, 0, 1), (cost.Calls, cost.Entries, bank.Shards[1].Confirmations - confirmations));
+        Assert.Equal((2, 0, 1), (cost.Calls, cost.Entries, bank.Shards[1].Confirmations - confirmations));
     }
 
     [Fact]
@@ -145,6 +146,106 @@ public class RefusedBatchTests
         await bank.AssertBalancedAsync();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Payments_on_one_shard_keep_their_order_while_the_first_waits(bool secondMeetsLeg)
+    {
+        await using var bank = await StartWithTermAsync();
+        var (a, b, c) = (On(0, 1), On(0, 2), On(0, 3));
+        var (wage, tip) = (Pay("wage", null, (On(1, 0), a, 5)), Pay("tip", null, (On(2, 0), secondMeetsLeg ? b : On(0, 0), 5)));
+        var go = new TaskCompletionSource();
+        bank.Shards[1].Before = bank.Shards[2].Before = command => command is DecideTransaction ? go.Task : Task.CompletedTask;
+        var others = Task.WhenAll(bank.SubmitAsync(wage), bank.SubmitAsync(tip));
+        await PassAsync(1);
+
+        var batch = CostAsync(bank, [Pay("first", null, (a, b, 5)), Pay("second", null, (b, c, 5))]);
+        await PassAsync(1);
+        await bank.Shards[2].SubmitAsync([new AbortTransaction(tip.Id, 1)], default, default);
+        await PassAsync(1);
+        go.SetResult();
+        await others;
+
+        Assert.Equal(["new", "new"], (await batch).Results);
+    }
+
+    [Fact]
+    public async Task A_check_on_a_participant_counts_money_once()
+    {
+        await using var bank = await StartWithTermAsync();
+        SubmitTransaction[] orders =
+            [.. Enumerable.Range(0, 200).Select(i => Pay($"t{i}", null, (On(0, 0), On(0, 1), 1), (On(1, 1), On(1, 2), 5)))];
+
+        var cost = await CostAsync(bank, [Pay("wage", null, (On(2, 0), On(1, 1), 5)), .. orders]);
+
+        Assert.Equal(["new", "new", .. orders.Skip(1).Select(_ => Poor)], cost.Results);
+        Assert.InRange(cost.Calls, 1, 10 * Count);
+    }
+
+    [Fact]
+    public async Task The_commands_of_a_chain_grow_in_proportion_to_its_length()
+    {
+        await using var bank = await StartWithTermAsync();
+        AccountId[] wallets = [.. Enumerable.Range(0, 121).Select(i => On(i % 2, 4 + (i / 2)))];
+        await bank.Ledger.SubmitAsync([.. wallets.Select(wallet => Machine.Open(wallet.Value, Overdraft.None))], default);
+        var chain = Enumerable.Range(0, 120).Select(i => Pay($"t{i}", null, (wallets[i], wallets[i + 1], 5)));
+        var commands = 0;
+        Array.ForEach(bank.Shards, shard => shard.After = _ => commands++);
+
+        var cost = await CostAsync(bank, [Pay("wage", null, (On(2, 0), wallets[0], 5)), .. chain]);
+
+        Assert.All(cost.Results, result => Assert.Equal("new", result));
+        Assert.InRange(commands, 1, 15 * 120);
+    }
+
+    [Fact]
+    public async Task The_rest_of_a_chain_is_not_refused_when_the_time_runs_out()
+    {
+        await using var bank = await StartWithTermAsync(Machine.Patient with { SubmitTimeout = TimeSpan.FromSeconds(20) });
+        var chain = Enumerable.Range(0, 8).Select(i => Pay($"t{i}", null, (Wallets[i], Wallets[i + 1], 5)));
+        bank.Shards[0].Before = command =>
+            command is PrepareTransaction { Attempt: 2, Id.Value: "t2" } ? PassAsync(21) : Task.CompletedTask;
+
+        var cost = await CostAsync(bank, [Pay("wage", null, (On(1, 0), Wallets[0], 5)), .. chain]);
+
+        Assert.Equal([.. Enumerable.Repeat("new", 4), .. Enumerable.Repeat(Unavailable, 5)], cost.Results);
+        Assert.Equal("5", await bank.BalanceAsync(Wallets[3]));
+    }
+
+    [Fact]
+    public async Task A_payment_that_ran_too_early_is_not_refused_when_no_time_is_left_to_retry_it()
+    {
+        await using var bank = await StartWithTermAsync(Machine.Patient with { SubmitTimeout = TimeSpan.FromSeconds(20) });
+        bank.Shards[1].Before = command => command is PrepareTransaction ? PassAsync(21) : Task.CompletedTask;
+        var wages = Pay("wages", null, (On(0, 0), On(0, 1), 5), (On(0, 0), On(1, 1), 5));
+
+        var cost = await CostAsync(bank, [wages, Pay("rent", null, (On(0, 1), On(0, 2), 5)), Pay("other", null, (On(2, 1), On(2, 2), 5))]);
+
+        Assert.Equal(["new", Unavailable, Poor], cost.Results);
+    }
+
+    [Fact]
+    public async Task A_shard_that_cannot_confirm_a_missing_account_fails_only_the_payments_that_name_it()
+    {
+        await using var bank = await StartWithTermAsync();
+        var paid = Pay("paid", null, (On(0, 0), On(1, 1), 1));
+        await CostAsync(bank, [paid]);
+        bank.Shards[2].BeforeConfirmation = () => throw new UnavailableException(UnavailableReason.NoQuorum, "It is cut off.");
+        SubmitTransaction[] batch =
+        [
+            Pay("doubted", null, (On(0, 0), On(2, 9), 1)),
+            Pay("missing", null, (On(0, 0), On(1, 9), 1)),
+            Pay("pending", new PendingTerms(null), (On(0, 0), On(1, 1), 1)),
+            paid,
+        ];
+
+        var results = await bank.Ledger.SubmitAsync(BulkTransactions.ToBatch(batch), default);
+
+        Assert.Equal([Unavailable, "AccountNotFound", "new", "repeat"], results.Select(Say));
+    }
+
+    private static Task PassAsync(int seconds) => Simulated.PassAsync(TimeSpan.FromSeconds(seconds));
+
     // Each wallet pays every other one in turn.
     private static SubmitTransaction[] Orders(int count) =>
         [.. Enumerable.Range(0, count).Select(i => Pay($"t{i}", null, (Wallets[i % 9], Wallets[(i + 1 + (i / 9 % 8)) % 9], 5)))];
@@ -152,9 +253,9 @@ public class RefusedBatchTests
     private static bool IsAcross(SubmitTransaction order) =>
         Placement.ShardOf(order.Transfers[0].Debit, Count) != Placement.ShardOf(order.Transfers[0].Credit, Count);
 
-    private static async Task<ShardedBank> StartWithTermAsync()
+    private static async Task<ShardedBank> StartWithTermAsync(ShardOptions? options = null)
     {
-        var bank = await StartAsync(Simulated.Time);
+        var bank = await StartAsync(Simulated.Time, options);
         await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1), (On(0, 3), On(0, 0), 1)));
         return bank;
     }

@@ -24,6 +24,9 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>Called before a question about holds is asked.</summary>
     public Func<Task> BeforeDecisions { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Called before the shard confirms its leadership.</summary>
+    public Func<Task> BeforeConfirmation { get; set; } = () => Task.CompletedTask;
+
     /// <summary>Called before several accounts are read.</summary>
     public Func<Task> BeforeAccounts { get; set; } = () => Task.CompletedTask;
 
@@ -98,10 +101,11 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         return await inner.DecisionsAsync(participant, holds, cancellationToken);
     }
 
-    public ValueTask ConfirmAsync(CancellationToken cancellationToken)
+    public async ValueTask ConfirmAsync(CancellationToken cancellationToken)
     {
         Confirmations++;
-        return inner.ConfirmAsync(cancellationToken);
+        await BeforeConfirmation();
+        await inner.ConfirmAsync(cancellationToken);
     }
 
     public async ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
