@@ -10,7 +10,7 @@ public partial class OldVersionTests
         ["docs/operate/upgrade-to-2.md", "docs/operate/upgrades.md", "docs/reference/compatibility.md", "docs/reference/formats.md"];
 
     // The version that was measured is part of a figure's method, so it stays with the figure.
-    private static readonly string[] PagesWithMeasurements = ["docs/reference/benchmarks.md", "docs/reference/matching.md"];
+    private static readonly string[] PagesWithMeasurements = ["docs/reference/benchmarks.md"];
 
     [Fact]
     public void Only_the_pages_about_versions_name_an_older_one()
