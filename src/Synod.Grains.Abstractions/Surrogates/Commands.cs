@@ -6,12 +6,13 @@ internal record struct OpenAccountSurrogate(
 
 // TransfersPastLimits repeats the transfers to say PastLimits. Grain state of 1.10 and earlier may have the transfers only there, or only
 // in Granting, Successor or ConditionalSuccessor. The last two are no longer written.
+// Orleans numbers the parameters by their position, and earlier versions wrote to that of Unused.
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
-    bool PastOverdraft, Formula[]? Formulas, NewestLeg[]? CheckedLegs, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
+    bool PastOverdraft, Formula[]? Formulas, ulong[]? Unused, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
     TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor,
-    Transfer[]? TransfersPastLimits);
+    Transfer[]? TransfersPastLimits, NewestLeg[]? CheckedLegs);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -120,9 +121,9 @@ internal sealed class CommandConverters :
         Transfer[] transfers = [.. value.Transfers];
         return new SubmitTransactionSurrogate(
             value.Id, transfers, value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft,
-            value.Formulas?.ToArray(), value.CheckedLegs?.ToArray(), value.Total, value.Bounds?.ToArray(),
+            value.Formulas?.ToArray(), Unused: null, value.Total, value.Bounds?.ToArray(),
             value.Expiries is { } expiries ? new(transfers, [.. expiries]) : null, value.Replaces, Successor: null, value.PastFreeze,
-            value.IfRemaining?.ToArray(), ConditionalSuccessor: null, value.PastLimits ? transfers : null);
+            value.IfRemaining?.ToArray(), ConditionalSuccessor: null, value.PastLimits ? transfers : null, value.CheckedLegs?.ToArray());
     }
 
     private static Transfer[] TransfersOf(in SubmitTransactionSurrogate surrogate) => surrogate.TransfersPastLimits

@@ -32,7 +32,7 @@ internal record struct AccountChangeSurrogate(int Revision, ulong Index, ulong M
 [GenerateSerializer, Immutable, Alias("synod.AccountView")]
 internal record struct AccountViewSurrogate(
     Account Account, Timestamp OpenedAt, Metadata? Metadata, byte[]? MetadataSalt, Seen Seen, Hold[]? Holds,
-    LegSummary? Legs, Grant[]? Grants, DebitLimitUsage[]? DebitLimits);
+    Hold[]? Reserved, Grant[]? Grants, DebitLimitUsage[]? DebitLimits, LegSummary? Legs);
 
 [GenerateSerializer, Immutable, Alias("synod.StatementPage")]
 internal record struct StatementPageSurrogate(
@@ -159,6 +159,7 @@ internal sealed class ViewConverters :
         surrogate.MetadataSalt is { } salt ? salt : default(ReadOnlyMemory<byte>?), surrogate.Seen)
     {
         Holds = surrogate.Holds ?? [],
+        Reserved = surrogate.Reserved ?? [],
         Legs = surrogate.Legs,
         Grants = surrogate.Grants ?? [],
         DebitLimits = surrogate.DebitLimits ?? [],
@@ -166,8 +167,8 @@ internal sealed class ViewConverters :
 
     public AccountViewSurrogate ConvertToSurrogate(in AccountView value) => new(
         value.Account, value.OpenedAt, value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, HoldConverters.Sent(value.Holds),
-        value.Legs, value.Grants.Count == 0 ? null : [.. value.Grants],
-        value.DebitLimits.Count == 0 ? null : [.. value.DebitLimits]);
+        HoldConverters.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants],
+        value.DebitLimits.Count == 0 ? null : [.. value.DebitLimits], value.Legs);
 
     public StatementPage ConvertFromSurrogate(in StatementPageSurrogate surrogate) =>
         new(surrogate.Account, surrogate.Lines, surrogate.Next, surrogate.Seen)

@@ -150,6 +150,12 @@ public sealed record AccountView(
     /// </summary>
     public IReadOnlyList<Hold> Holds { get; init; } = [];
 
+    /// <summary>
+    /// The legs that are counted in the pending totals. Filled only in a view that version 1.x stored in grain state. A read returns their
+    /// sum instead, in <see cref="LegSummary.Marked"/>.
+    /// </summary>
+    public IReadOnlyList<Hold> Reserved { get; init; } = [];
+
     /// <summary>The summary of the account's prepared legs that are not in <see cref="Holds"/>; null if it has no legs at all.</summary>
     public LegSummary? Legs { get; init; }
 

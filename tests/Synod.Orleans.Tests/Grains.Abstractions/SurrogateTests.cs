@@ -248,6 +248,7 @@ public class SurrogateTests
         Assert.Equal(new(default, Totals), Travelled(page with { Period = new(default, Totals) }).Period);
         Assert.Equal([Hold, Hold], Travelled(new StatementPage(Account, [], null, Seen) { Holds = [Hold, Hold] }).Holds);
         Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Holds = [Hold] }).Holds);
+        Assert.Equal([Hold], Travelled(new AccountView(Account, Noon, null, null, Seen) { Reserved = [Hold] }).Reserved);
         Assert.Equal(Legs, Travelled(new StatementPage(Account, [], null, Seen) { Legs = Legs }).Legs);
 
         var heights = new ValueList<ulong>([7, ulong.MaxValue]);

@@ -1,3 +1,4 @@
+using Newtonsoft.Json.Linq;
 using Synod.Ledger;
 
 namespace Synod.Grains.Tests;
@@ -9,6 +10,9 @@ public sealed partial class UsersGrainTests
     private const string NewestRecording = "2.0";
 
     private static readonly Type[] OfSubscriptions = [typeof(SubscriptionPosition), typeof(PrefixWatchState), typeof(LedgerPosition)];
+
+    // The samples have values for these, but no application has. Only the ledger set the first, and no grain returned the second.
+    private static readonly string[] NeverStored = ["SubmitTransaction.Reserved", "EventPage.LedgerCreatedAt"];
 
     private static IEnumerable<Type> Storable =>
         PublicTypes.Models.Concat(PublicTypes.ViewsAndTheirCases).Concat(PublicTypes.Exceptions).Concat(PublicTypes.Failures).Distinct();
@@ -23,6 +27,19 @@ public sealed partial class UsersGrainTests
         AssertAll("Applications have stored this.", stored.Keys.Except(OfSubscriptions), type => Fault(
             Samples.Full(type), () => Load(hosts.State, type, stored[type]),
             counts: line => NamesOnlyStoredProperties(line, stored[type])));
+    }
+
+    [Theory]
+    [InlineData("1.10")]
+    [InlineData(NewestRecording)]
+    public void No_property_with_a_recorded_value_is_gone(string version)
+    {
+        var properties = ReadRecording(version).Values.SelectMany(StoredProperties).Distinct().ToArray();
+
+        var gone = properties.Where(one => !PublicTypes.PropertiesOf(one.Owner).Any(property => property.Name == one.Name));
+
+        Assert.NotEmpty(properties);
+        Assert.Empty(gone.Select(one => $"{one.Owner.Name}.{one.Name}").Except(NeverStored));
     }
 
     [Fact]
@@ -70,6 +87,15 @@ public sealed partial class UsersGrainTests
 
     private static Dictionary<Type, string> ReadRecording(string version) => File.ReadLines(PathOfRecording(version))
         .Select(line => line.Split(' ', 2)).ToDictionary(line => Type.GetType(line[0], throwOnError: true)!, line => line[1]);
+
+    // Exceptions and hashes are stored under names other than those of their properties.
+    private static IEnumerable<(Type Owner, string Name)> StoredProperties(string json) =>
+        from value in JObject.Parse(json).Descendants().OfType<JObject>()
+        let type = Type.GetType((string?)value["$type"] ?? "")
+        where type is not null && PublicTypes.IsOwn(type) && !type.IsSubclassOf(typeof(Exception)) && type != typeof(Proofs.Hash256)
+        from property in value.Properties()
+        where !property.Name.StartsWith('$') && property.Value.Type != JTokenType.Null
+        select (type, property.Name);
 
     // A property that is newer than the state has its default.
     private static bool NamesOnlyStoredProperties(string line, string json) =>
