@@ -92,10 +92,31 @@ internal sealed partial class ShardChain
         }
     }
 
+    /// <summary>Changes the marks of the prepared legs between two blocks.</summary>
+    /// <exception cref="UnavailableException">The chain has run out of memory, now or earlier.</exception>
+    public void ChangeMarks(Action<PreparedLegs> change)
+    {
+        lock (_lock)
+        {
+            Shortage.ThrowIfNoted();
+            try
+            {
+                change(_state.Legs);
+            }
+            catch (Exception e) when (MemoryShortage.HasCaused(e))
+            {
+                // A leg may now be in no list, or in no sum. Note that under the lock, so that no query or commit uses the lists.
+                Shortage.Note(e);
+                throw Shortage.NewRefusal();
+            }
+        }
+    }
+
     private void CommitToState(BlockDraft draft)
     {
         lock (_lock)
         {
+            Shortage.ThrowIfNoted();
             try
             {
                 options.CommitToState(_state, draft);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using static Synod.Runtime.Tests.ShardedBank;
@@ -93,6 +94,24 @@ public class PendingLegTests
 
         Assert.Null(await bank.Shards[0].AskAsync(new ListReservationChanges(1, 0, null), default));
         Assert.Equal((5_500, 6_500), await TotalsAsync(bank));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_participant_that_runs_out_of_memory_while_it_changes_marks_loads_its_state_again(bool isMarking)
+    {
+        await using var bank = await StartMarkedAsync();
+        var cursor = Assert.Single((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
+        ShardQuestion<bool> change = isMarking
+            ? new MarkLegs(new FailingList<Hold>(), cursor.Position)
+            : new UnmarkLegs(cursor, new ReservationChanges(new FailingList<TransactionId>(), cursor.Position, false, false));
+
+        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Shards[1].AskAsync(change, default));
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Empty((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
+        Assert.Equal((0, 6_000), await TotalsAsync(bank));
     }
 
     [Fact]
@@ -306,5 +325,11 @@ public class PendingLegTests
     {
         var totals = (await bank.Ledger.AskAsync(new FindAccount(Seller), default))!.Account.Totals;
         return ((int)totals.CreditsPosted.Value, (int)totals.CreditsPending.Value);
+    }
+
+    [SuppressMessage("Usage", "CA2201", Justification = "It stands for the runtime's own exception.")]
+    private sealed class FailingList<T> : List<T>, IEnumerable<T>
+    {
+        IEnumerator<T> IEnumerable<T>.GetEnumerator() => throw new OutOfMemoryException();
     }
 }

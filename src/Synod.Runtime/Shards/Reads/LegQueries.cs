@@ -33,15 +33,14 @@ internal sealed record MarkLegs(IReadOnlyList<Hold> Holds, ulong AsOf) : ShardQu
     internal override async ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        return shard.Read(state =>
+        shard.ChangeMarks(legs =>
         {
             foreach (var hold in Holds)
             {
-                state.Legs.Mark(hold, AsOf);
+                legs.Mark(hold, AsOf);
             }
-
-            return true;
         });
+        return true;
     }
 }
 
@@ -53,18 +52,17 @@ internal sealed record UnmarkLegs(HomeCursor From, ReservationChanges? Changes) 
     internal override async ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        return shard.Read(state =>
+        shard.ChangeMarks(legs =>
         {
             if (Changes is null)
             {
-                state.Legs.UnmarkAll(From);
+                legs.UnmarkAll(From);
             }
             else
             {
-                state.Legs.Advance(From, Changes.Through, Changes.Ids);
+                legs.Advance(From, Changes.Through, Changes.Ids);
             }
-
-            return true;
         });
+        return true;
     }
 }

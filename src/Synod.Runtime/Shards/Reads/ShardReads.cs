@@ -57,6 +57,9 @@ internal sealed partial class ShardReads
     /// <exception cref="UnavailableException">The shard has run out of memory.</exception>
     public T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
 
+    /// <inheritdoc cref="ShardChain.ChangeMarks"/>
+    public void ChangeMarks(Action<PreparedLegs> change) => _chain.ChangeMarks(change);
+
     /// <inheritdoc cref="ShardChain.Observe"/>
     public T Observe<T>(Func<ShardState, T> read) => _chain.Observe(read);
 
