@@ -97,21 +97,35 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     {
         var start = time.GetTimestamp();
         var crowdedReads = 0;
+        (T Answer, SeenLegs[] Seen)? reconciled = null;
         while (true)
         {
             var answer = await read();
             var seen = legsIn(answer).OfType<SeenLegs>().ToArray();
-            var hasChanged = false;
-            foreach (var shard in seen.GroupBy(legs => legs.Shard))
+
+            // Without this, no read would stand while a busy coordinator shard keeps trimming its log past the cursor.
+            if (reconciled is { } earlier && earlier.Seen.Length == seen.Length
+                && earlier.Seen.Zip(seen).All(legs => legs.First.IsUnchangedIn(legs.Second)))
             {
-                hasChanged |= await Reconciler.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken);
+                return earlier.Answer;
             }
 
-            if (!hasChanged)
+            var worst = ReadCheck.Stands;
+            foreach (var shard in seen.GroupBy(legs => legs.Shard))
+            {
+                var check = await Reconciler.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken);
+                if (check > worst)
+                {
+                    worst = check;
+                }
+            }
+
+            if (worst == ReadCheck.Stands)
             {
                 return answer;
             }
 
+            reconciled = worst == ReadCheck.StandsIfUnchanged ? (answer, seen) : null;
             if (time.GetElapsedTime(start) > Patience)
             {
                 throw TooBusy;

@@ -54,11 +54,9 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
         }
     }
 
-    /// <summary>
-    /// Checks the legs that a read has seen on one shard, and resolves those that have changed. Returns true if the read must be repeated.
-    /// </summary>
+    /// <summary>Checks the legs that a read has seen on one shard, and resolves those that have changed.</summary>
     /// <exception cref="UnavailableException">A coordinator shard or the participant does not respond.</exception>
-    public async Task<bool> RefreshAsync(IShard participant, IReadOnlyList<SeenLegs> seen, CancellationToken cancellationToken)
+    public async Task<ReadCheck> RefreshAsync(IShard participant, IReadOnlyList<SeenLegs> seen, CancellationToken cancellationToken)
     {
         var accounts = seen.Select(one => one.Account).ToArray();
         var cursors = seen.SelectMany(one => one.Summary.Cursors ?? Enumerable.Empty<HomeCursor>())
@@ -67,14 +65,16 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
         if (seen.Any(one => one.Summary.HasMore)
             || Array.Exists(await AdvanceAllAsync(participant, cursors, accounts, cancellationToken), one => one.AffectsRead))
         {
-            await ReconcileAsync(participant, accounts, cancellationToken);
-            return true;
+            // A deposed leader may have listed only the older legs.
+            var (listed, outcomes) = await ReconcileAsync(participant, accounts, cancellationToken);
+            var isReconciled = outcomes.Settled == 0 && listed.Newest >= seen.Max(one => one.Summary.Newest);
+            return isReconciled ? ReadCheck.StandsIfUnchanged : ReadCheck.Outdated;
         }
 
         // Also repeat the read if a transaction is newly found to be pending. It may have become pending only after the read, and after
         // another decision that the read missed.
         var open = await resolver.ResolveAsync(participant, holds, cancellationToken);
-        return open.Settled > 0 || open.Reserved.Count > 0;
+        return open.Settled > 0 || open.Reserved.Count > 0 ? ReadCheck.Outdated : ReadCheck.Stands;
     }
 
     /// <summary>Has a participant unmark the legs that their coordinator shard has changed since a cursor.</summary>
@@ -84,7 +84,7 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
     /// <param name="cancellationToken">Stops the work.</param>
     /// <returns>The cursor up to which the changes were read, and whether a leg of the accounts may have changed.</returns>
     /// <exception cref="UnavailableException">The coordinator shard or the participant does not respond.</exception>
-    public async Task<(HomeCursor? Through, bool AffectsRead)> AdvanceAsync(
+    public async Task<(HomeCursor Through, bool AffectsRead)> AdvanceAsync(
         IShard participant, HomeCursor cursor, IReadOnlyList<AccountId>? accounts, CancellationToken cancellationToken)
     {
         var affectsRead = false;
@@ -99,7 +99,10 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
 
             if (changes is null)
             {
-                return (null, true);
+                // Legs that are marked from now on include all earlier changes, even if the log loses their cursor too.
+                await shards[cursor.Home].ConfirmAsync(cancellationToken);
+                var head = await shards[cursor.Home].HeadAsync(cancellationToken);
+                return (cursor with { Position = head.Entries }, true);
             }
 
             cursor = cursor with { Position = changes.Through };
@@ -144,7 +147,7 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
             var legs = await participant.AskAsync(question, cancellationToken);
             var behind = legs.Cursors.Where(cursor => !current.TryGetValue(cursor.Home, out var through) || cursor.Position < through);
             var advanced = await AdvanceAllAsync(participant, behind, question.Accounts, cancellationToken);
-            foreach (var through in advanced.Select(one => one.Through).OfType<HomeCursor>())
+            foreach (var (through, _) in advanced)
             {
                 current.TryAdd(through.Home, through.Position);
             }
@@ -156,9 +159,22 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
         }
     }
 
-    private Task<(HomeCursor? Through, bool AffectsRead)[]> AdvanceAllAsync(
+    private Task<(HomeCursor Through, bool AffectsRead)[]> AdvanceAllAsync(
         IShard participant, IEnumerable<HomeCursor> cursors, IReadOnlyList<AccountId>? accounts, CancellationToken cancellationToken) =>
         Task.WhenAll(cursors.Select(cursor => AdvanceAsync(participant, cursor, accounts, cancellationToken)));
+}
+
+/// <summary>What the coordinator shards' answers mean for a read, from best to worst.</summary>
+internal enum ReadCheck
+{
+    /// <summary>It has missed no decision.</summary>
+    Stands,
+
+    /// <summary>The participant has now recorded every earlier decision, so the read missed none if its legs are still the same.</summary>
+    StandsIfUnchanged,
+
+    /// <summary>It must be repeated.</summary>
+    Outdated,
 }
 
 /// <summary>The prepared legs of an account, as a read has seen them.</summary>
@@ -174,6 +190,12 @@ internal sealed record SeenLegs(int Shard, AccountId Account, IReadOnlyList<Hold
 
     /// <summary>Returns null if the account is missing, or has no legs.</summary>
     public static SeenLegs? Of(AccountView? view) => view is null ? null : Of(view.Seen.Shard, view.Account, view.Holds, view.Legs);
+
+    /// <summary>True if a later read shows the same legs, and both have all legs of pending transactions marked.</summary>
+    public bool IsUnchangedIn(SeenLegs later) =>
+        Account == later.Account && !Summary.HasMore && !Holds.Any(hold => hold.IsPending)
+        && Holds.Select(hold => hold.Position).SequenceEqual(later.Holds.Select(hold => hold.Position))
+        && Summary == later.Summary with { Cursors = Summary.Cursors };
 }
 
 /// <summary>The result of <see cref="LegReconciler.ReconcileAsync"/>.</summary>

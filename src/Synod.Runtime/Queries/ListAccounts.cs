@@ -46,7 +46,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         for (var round = 1; round <= MaxRounds; round++)
         {
             SeenLegs[] seen = [.. page.Accounts.Select(one => SeenLegs.Of(one.Shard, one.Account, one.Holds, one.Legs)).OfType<SeenLegs>()];
-            if (seen.Length == 0 || !await across.Reconciler.RefreshAsync(shard, seen, cancellationToken))
+            if (seen.Length == 0 || await across.Reconciler.RefreshAsync(shard, seen, cancellationToken) == ReadCheck.Stands)
             {
                 break;
             }

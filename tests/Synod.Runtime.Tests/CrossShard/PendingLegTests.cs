@@ -114,6 +114,43 @@ public class PendingLegTests
         Assert.Equal((0, 6_000), await TotalsAsync(bank));
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(2_500)]
+    public async Task A_read_of_an_idle_account_ends_although_the_coordinators_lose_every_cursor(int orders)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        await ReserveAsync(bank, orders);
+        await TotalsAsync(bank);
+        LoseEveryCursor(bank);
+
+        Assert.Equal((0, 10 * orders), await TotalsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_read_with_a_lost_cursor_shows_a_capture_that_somebody_else_records_meanwhile()
+    {
+        await using var bank = await StartMarkedAsync();
+        await DecideAsync(bank, Capture("part", Order(0), 3));
+        LoseEveryCursor(bank);
+        bank.Shards[1].BeforeQuestion = question =>
+            question is ListLegs ? bank.Ledger.Across.Resolver.ResolveAsync(bank.Shards[1], Order(0)) : Task.CompletedTask;
+
+        Assert.Equal((3, 5_997), await TotalsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_coordinator_logs_no_reservation_within_its_own_shard()
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        await bank.SubmitAsync(Pay(Order(0).Value, default(PendingTerms), (Buyers[0], On(0, 1), 7)));
+        await DecideAsync(bank, new PostPending(Order(0), null));
+
+        var changes = await bank.Shards[0].AskAsync(new ListReservationChanges(1, 0, null), default);
+
+        Assert.Equal(0UL, changes!.Through);
+    }
+
     [Fact]
     public async Task A_late_mark_hides_no_change_that_the_cursor_has_passed()
     {
@@ -311,6 +348,20 @@ public class PendingLegTests
     // Sends commands straight to shard 0, so that no participant is told.
     private static async Task DecideAsync(ShardedBank bank, params Command[] commands) => Assert.All(
         await bank.Shards[0].SubmitAsync(commands, new Validity(Term: 1), default), result => Assert.IsType<CommandResult.Done>(result));
+
+    // As if each coordinator trimmed its log between any two questions. A reader that keeps asking fails the test.
+    private static void LoseEveryCursor(ShardedBank bank)
+    {
+        var questions = 0;
+        foreach (var shard in bank.Shards)
+        {
+            shard.Altered = answer =>
+            {
+                Assert.InRange(answer is ReservationChanges ? ++questions : 0, 0, 20);
+                return answer is ReservationChanges ? null : answer;
+            };
+        }
+    }
 
     private static void ResetCounts(ShardedBank bank)
     {

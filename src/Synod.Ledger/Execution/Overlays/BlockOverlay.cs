@@ -326,7 +326,7 @@ internal sealed partial class BlockOverlay(
         Pendings.MergeInto(target.PendingBook);
         if (target.Shards > 1)
         {
-            target.ReservationLog.Append(target.TreeSize, Pendings.Touched, target.PendingIds.Count);
+            target.ReservationLog.Append(target, Pendings.Touched);
         }
 
         Holds.MergeInto(target.HoldBook);

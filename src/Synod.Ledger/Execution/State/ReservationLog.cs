@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// The reservations that a shard's newest blocks have captured in part or ended. Participants ask for these, instead of asking about each
-/// open reservation. The log is only in memory, and begins at the snapshot from which the state was loaded.
+/// The reservations across shards that a shard's newest blocks have captured in part or ended. Participants ask for these, instead of
+/// asking about each open reservation. The log is only in memory, and begins at the snapshot from which the state was loaded.
 /// </summary>
 public sealed class ReservationLog
 {
@@ -40,24 +40,26 @@ public sealed class ReservationLog
     }
 
     /// <summary>Appends the changes of a block.</summary>
-    /// <param name="position">The position of the block's first entry.</param>
+    /// <param name="state">The state, with the reservations after the block and the tree before it.</param>
     /// <param name="touched">The reservations that the block made, reduced or ended.</param>
-    /// <param name="open">How many reservations are open after the block.</param>
-    internal void Append(ulong position, IReadOnlyList<PendingDraft> touched, int open)
+    internal void Append(ShardState state, IReadOnlyList<PendingDraft> touched)
     {
         for (var i = 0; i < touched.Count; i++)
         {
-            if (touched[i] is { IsOpen: false } or { Reservation.LastCapture: not null })
+            if (touched[i] is { IsOpen: false } or { Reservation.LastCapture: not null } && HasParticipant(state, touched[i].Reservation))
             {
-                _changes.Add((position, touched[i].Reservation));
+                _changes.Add((state.TreeSize, touched[i].Reservation));
             }
         }
 
-        var kept = Math.Max(MinKept, open / OpenPerChange);
+        var kept = Math.Max(MinKept, state.PendingIds.Count / OpenPerChange);
         if (_changes.Count > 2 * kept)
         {
             Start = _changes[^(kept + 1)].Position + 1;
             _changes = _changes[^kept..];
         }
     }
+
+    private static bool HasParticipant(ShardState state, Reservation reservation) => reservation.Transfers.Any(one =>
+        state.Layout.ShardOf(one.Debit) != state.Key.Number || state.Layout.ShardOf(one.Credit) != state.Key.Number);
 }
