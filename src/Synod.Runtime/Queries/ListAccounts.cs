@@ -43,6 +43,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         const int MaxRounds = 3;
 
         var page = await shard.AskAsync(this, cancellationToken);
+        var reread = new Dictionary<AccountId, ListedAccount>();
         for (var round = 1; round <= MaxRounds; round++)
         {
             SeenLegs[] seen = [.. page.Accounts.Select(one => SeenLegs.Of(one.Shard, one.Account, one.Holds, one.Legs)).OfType<SeenLegs>()];
@@ -56,12 +57,28 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             {
                 break;
             }
+
+            // Nothing checks the last page, in which legs that another reader has just unmarked would show as held instead of pending.
+            // Such an account is taken from the previous round, which also followed a check.
+            foreach (var account in page.Accounts.Where(one => !HasLostMarks(one, reread.GetValueOrDefault(one.Account.Id))))
+            {
+                reread[account.Account.Id] = account;
+            }
+
+            if (round == MaxRounds)
+            {
+                page = page with { Accounts = [.. page.Accounts.Select(account => reread[account.Account.Id])] };
+            }
         }
 
         return page.Accounts.Any(account => account.Legs is not null)
             ? page with { Accounts = [.. page.Accounts.Select(account => account.WithMarkedAsPending())] }
             : page;
     }
+
+    private static bool HasLostMarks(ListedAccount account, ListedAccount? earlier) =>
+        earlier?.Legs is { } before && account.Legs is { } legs && legs.MarkedCount < before.MarkedCount
+        && account.Holds.Any(hold => hold.IsPending);
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
     internal override async ValueTask<AccountList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -152,6 +152,27 @@ public class PendingLegTests
     }
 
     [Fact]
+    public async Task A_list_counts_legs_as_pending_that_are_unmarked_before_its_last_read()
+    {
+        await using var bank = await StartMarkedAsync();
+        var participant = bank.Shards[1];
+        LoseEveryCursor(bank);
+        var reads = 0;
+        participant.BeforeQuestion = async question =>
+        {
+            if (question is ListAccounts && ++reads == 4)
+            {
+                var cursor = Assert.Single((await participant.AskAsync(new FindLegs(0, []), default)).Cursors);
+                await participant.AskAsync(new UnmarkLegs(cursor, null), default);
+            }
+        };
+
+        await RunAsync(bank, "list");
+
+        Assert.Equal(4, reads);
+    }
+
+    [Fact]
     public async Task A_late_mark_hides_no_change_that_the_cursor_has_passed()
     {
         await using var bank = await StartMarkedAsync();
