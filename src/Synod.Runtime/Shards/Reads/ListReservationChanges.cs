@@ -40,10 +40,3 @@ internal sealed record ListReservationChanges(int Participant, ulong From, IRead
             : reservation.Transfers.Any(one => accounts.Contains(one.Debit) || accounts.Contains(one.Credit));
     }
 }
-
-/// <summary>A page of the result of <see cref="ListReservationChanges"/>.</summary>
-/// <param name="Ids">The changed transactions that have an account on the participant.</param>
-/// <param name="Through">The participant's cursor after these changes.</param>
-/// <param name="HasMore">True if another page follows.</param>
-/// <param name="AffectsRead">True if one of the transactions has an account that the caller reads.</param>
-public sealed record ReservationChanges(IReadOnlyList<TransactionId> Ids, ulong Through, bool HasMore, bool AffectsRead);
