@@ -17,7 +17,7 @@ public sealed class RebuildTests : IDisposable
         await RunAsync("dotnet", "build", "src/Synod.Server", "--disable-build-servers");
         var before = WriteTimes();
 
-        await RunAsync("dotnet", "build", "Orleans.sln", @"-target:src\Programs\Synod_Server", "--disable-build-servers");
+        await RunAsync("dotnet", "build", "Orleans.sln", @"-target:src\Synod_Server", "--disable-build-servers");
 
         Assert.NotEmpty(before);
         Assert.Empty(WriteTimes().Except(before));

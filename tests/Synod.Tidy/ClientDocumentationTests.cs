@@ -10,7 +10,7 @@ public partial class ClientDocumentationTests
     // Any other method counts as a write.
     private static readonly string[] ReadVerbs = ["Find", "List", "Read", "Sum", "VerifiedReceipt", "Watch", "WhyNotReady"];
 
-    private static readonly Method[] Methods = MethodsIn("src/Synod.Client/ISynodClient.");
+    private static readonly Method[] Methods = MethodsIn("src/Api/Synod.Client/ISynodClient.");
 
     [Fact]
     public void A_method_says_what_it_does_and_what_it_returns()
@@ -35,7 +35,7 @@ public partial class ClientDocumentationTests
     [Fact]
     public void A_method_says_so_exactly_if_an_embedded_ledger_lacks_it()
     {
-        var embedded = MethodsIn("src/Synod.Gateway/InProcess/EmbeddedClient.").Select(method => method.Name).ToHashSet();
+        var embedded = MethodsIn("src/Api/Synod.Gateway/InProcess/EmbeddedClient.").Select(method => method.Name).ToHashSet();
 
         Assert.All(Methods, method => Assert.Equal(!embedded.Contains(method.Name), method.Exceptions.Contains("NotSupportedException")));
     }
@@ -43,7 +43,7 @@ public partial class ClientDocumentationTests
     [Fact]
     public void The_HTTP_client_inherits_the_comments_of_the_interface()
     {
-        var methods = MethodsIn("src/Synod.Client/SynodClient.");
+        var methods = MethodsIn("src/Api/Synod.Client/SynodClient.");
 
         Assert.Equal(Methods.Length, methods.Length);
         Assert.All(methods, method => Assert.Equal("<inheritdoc />", string.Concat(method.Comment.Elements())));
@@ -73,7 +73,7 @@ public partial class ClientDocumentationTests
     public void An_example_is_quoted_from_the_tour()
     {
         var tour = Repository.Read("samples/tour/Program.cs");
-        var examples = SourceFiles("src/Synod.Client/").SelectMany(file => CommentsIn(Repository.Read(file)).Descendants("code"));
+        var examples = SourceFiles("src/Api/Synod.Client/").SelectMany(file => CommentsIn(Repository.Read(file)).Descendants("code"));
 
         Assert.NotEmpty(examples);
         Assert.All(examples, example => Assert.Contains(example.Value, tour, StringComparison.Ordinal));
@@ -82,7 +82,7 @@ public partial class ClientDocumentationTests
     [Fact]
     public void Comments_say_pending_transaction_and_never_reservation()
     {
-        var found = SourceFiles("src/Synod.Client/")
+        var found = SourceFiles("src/Api/Synod.Client/")
             .Where(file => CommentsIn(Repository.Read(file)).Value.Contains("reservation", StringComparison.OrdinalIgnoreCase));
 
         Assert.Empty(found);

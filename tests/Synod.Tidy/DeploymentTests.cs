@@ -15,8 +15,8 @@ public class DeploymentTests
     [Fact]
     public void The_template_sets_every_variable_that_the_silo_reads()
     {
-        var settings = Repository.Read("src/Synod.Orleans.Host/SiloSettings.cs")
-            + Repository.Read("src/Synod.Server.Shared/ServiceArguments.cs");
+        var settings = Repository.Read("src/Orleans/Synod.Orleans.Host/SiloSettings.cs")
+            + Repository.Read("src/Api/Synod.Server.Shared/ServiceArguments.cs");
 
         // Hidden options are accepted without effect.
         settings = Regex.Replace(settings, "readonly Option<.*Hidden = true.*", "");
@@ -35,7 +35,7 @@ public class DeploymentTests
     public void Probes_ask_what_the_gateway_and_the_silo_answer()
     {
         var silos = Repository.Read(Silos);
-        var mapped = Find(Repository.Read("src/Synod.Gateway/Endpoints/HealthEndpoints.cs"), @"MapGet\(""([^""]+)""");
+        var mapped = Find(Repository.Read("src/Api/Synod.Gateway/Endpoints/HealthEndpoints.cs"), @"MapGet\(""([^""]+)""");
         var asked = Find(silos, @"path: '(/[^']*)'");
 
         Assert.Equal(["Liveness", "Readiness", "Startup"], Find(silos, "type: '([A-Z][a-z]+)'").Intersect(
@@ -139,7 +139,7 @@ public class DeploymentTests
             Find(Repository.Read("infra/backup.bicep"), @"parent: blobs\n  name: '(\w+)'").Single(),
             Find(Repository.Read(Jobs), @"'azure://(\w+)/").Single());
         Assert.Equal(
-            Find(Repository.Read("src/Synod.Storage.Tables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
+            Find(Repository.Read("src/Storage/Synod.Storage.Tables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
             Find(Repository.Read("infra/acceptor.bicep"), @"parent: tables\n  name: '(\w+)'").Single());
         Assert.Equal(
             Find(Repository.Read(Roll), @"serviceId=""\$\{SYNOD_SERVICE_ID:-(\w+)").Single(),
@@ -245,7 +245,7 @@ public class DeploymentTests
     [Fact]
     public void The_script_and_the_chart_have_the_silo_protocol_of_the_program()
     {
-        var protocol = Find(Repository.Read("src/Synod.Grains/Ports/SiloProtocol.cs"), @"const int Version = (\d+);");
+        var protocol = Find(Repository.Read("src/Orleans/Synod.Grains/Ports/SiloProtocol.cs"), @"const int Version = (\d+);");
 
         Assert.Equal(protocol, Find(Repository.Read(Roll), @"^protocol=(\d+)$"));
         Assert.Equal(protocol, Find(Repository.Read("infra/helm/templates/machines.yaml"), @"\$protocol := ""(\d+)"""));

@@ -63,7 +63,7 @@ public class LayerTests
     // The project may use these libraries, and the folder must not.
     [Theory]
     [InlineData("src/Synod.Server/Consortium/", @"Synod\.(Gateway|Server\.Shared|Storage)|Microsoft\.AspNetCore")]
-    [InlineData("src/Synod.Orleans.Host/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.(Azure)?Tables)")]
+    [InlineData("src/Orleans/Synod.Orleans.Host/Nodes/", @"Orleans|Synod\.(Gateway|Grains|Server|Storage\.(Azure)?Tables)")]
     public void A_network_knows_nothing_of_its_host(string folder, string foreign)
     {
         var files = Repository.Files.Where(f => f.StartsWith(folder, StringComparison.Ordinal)).ToArray();
@@ -95,7 +95,7 @@ public class LayerTests
 
     private static IEnumerable<(string Path, SyntaxTree Tree)> FilesOf(string project)
     {
-        var folder = $"src/{project}/";
+        var folder = Repository.FolderOf(project);
         return Repository.Files
             .Where(f => f.StartsWith(folder, StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal))
             .Select(f => (f[folder.Length..], Repository.Parse(f)));

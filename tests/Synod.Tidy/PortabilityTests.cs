@@ -27,7 +27,7 @@ public partial class PortabilityTests
     // On Windows these calls fail while another process replaces or reads the file.
     [Fact]
     public void Files_are_read_and_moved_only_through_SharedFile() => Assert.Equal(
-        ["src/Synod.Hosting/Files/SharedFile.cs"],
+        ["src/Storage/Synod.Hosting/Files/SharedFile.cs"],
         Source.Where(f => Regex.IsMatch(Repository.Read(f), @"\bFile\.(ReadAll|ReadLines|OpenRead|OpenText|Move|Replace\b)")));
 
     // Libraries run in their host's culture. The CLI sets its own.

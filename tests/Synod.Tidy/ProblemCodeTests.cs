@@ -6,7 +6,7 @@ namespace Synod.Tidy;
 public partial class ProblemCodeTests
 {
     private static readonly string[] Literals =
-        [.. Constant().Matches(Repository.Read("src/Synod.Client/ProblemCodes.cs")).Select(constant => constant.Groups[1].Value)];
+        [.. Constant().Matches(Repository.Read("src/Api/Synod.Client/ProblemCodes.cs")).Select(constant => constant.Groups[1].Value)];
 
     [Fact]
     public void Samples_and_templates_have_no_literal_code()

@@ -19,6 +19,10 @@ internal static class Repository
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
+    /// <summary>The folder of a project under <c>src</c>, such as <c>src/Core/Synod.Ledger/</c>.</summary>
+    public static string FolderOf(string project) =>
+        Files.Single(file => file.EndsWith($"/{project}.csproj", StringComparison.Ordinal))[..^$"{project}.csproj".Length];
+
     /// <summary>A file of C#, parsed once for all tests.</summary>
     public static SyntaxTree Parse(string path) => Trees.GetOrAdd(
         path, _ => new(() => CSharpSyntaxTree.ParseText(Read(path), new(documentationMode: DocumentationMode.None)))).Value;

@@ -48,7 +48,7 @@ public class StructureTests
     };
 
     private static readonly string[] PartsOfHost =
-        ["src/Synod.Orleans.Host/Synod.Orleans.Host.csproj", "src/Synod.Server.Shared/Synod.Server.Shared.csproj"];
+        ["src/Orleans/Synod.Orleans.Host/Synod.Orleans.Host.csproj", "src/Api/Synod.Server.Shared/Synod.Server.Shared.csproj"];
 
     private static IEnumerable<string> Projects =>
         Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal));
@@ -74,7 +74,7 @@ public class StructureTests
     [InlineData("Synod.Runtime")]
     public void Pure_projects_are_deterministic_and_carry_no_packages_but_logging_Ed25519_and_time_zones(string name)
     {
-        var project = XDocument.Parse(Repository.Read($"src/{name}/{name}.csproj"));
+        var project = XDocument.Parse(Repository.Read($"{Repository.FolderOf(name)}{name}.csproj"));
 
         Assert.Equal("true", project.Descendants("DeterministicProject").Single().Value);
 

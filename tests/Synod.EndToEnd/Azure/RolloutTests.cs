@@ -75,13 +75,14 @@ public sealed class RolloutTests(ITestOutputHelper log)
         await CliRun.AssertAuditAsync(apps.Urls[2]);
     }
 
-    private static string ProtocolOf(string infra) => ConstantOf(infra, "Synod.Grains/Ports/SiloProtocol.cs", "Version");
+    private static string ProtocolOf(string infra) => ConstantOf(infra, "SiloProtocol.cs", "Version");
 
-    private static string NewestFormatOf(string infra) => ConstantOf(infra, "Synod.Ledger/Blocks/StoreFormats.cs", "Newest");
+    private static string NewestFormatOf(string infra) => ConstantOf(infra, "StoreFormats.cs", "Newest");
 
     private static string ConstantOf(string infra, string file, string name)
     {
-        var source = File.ReadAllText(Path.Combine(infra, "..", "src", file));
+        // An older build has the file in another folder.
+        var source = File.ReadAllText(Directory.GetFiles(Path.Combine(infra, "..", "src"), file, SearchOption.AllDirectories).Single());
         return Assert.Single(Regex.Matches(source, $@"const int {name} = (\d+);")).Groups[1].Value;
     }
 

@@ -17,19 +17,24 @@ internal sealed record ProjectFile(
     bool AllowsUnsafe,
     IReadOnlyList<string> Friends)
 {
+    // The project files of the libraries, by the names of their assemblies.
+    private static readonly Dictionary<string, string> Paths = Directory
+        .EnumerateFiles(Checkout.PathOf("src"), "*.csproj", new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 })
+        .ToDictionary(AssemblyOf);
+
     public static ProjectFile Load(string name)
     {
-        var project = Read(name);
-        var folder = Checkout.PathOf($"src/{name}");
+        var project = XDocument.Load(Paths[name]);
+        var folder = Path.GetDirectoryName(Paths[name])!;
         var files = Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
             .Select(Checkout.Relative)
-            .Where(f => !f.StartsWith($"src/{name}/obj/", StringComparison.Ordinal))
-            .Where(f => !f.StartsWith($"src/{name}/bin/", StringComparison.Ordinal))
+            .Where(f => !f.StartsWith($"{Checkout.Relative(folder)}/obj/", StringComparison.Ordinal))
+            .Where(f => !f.StartsWith($"{Checkout.Relative(folder)}/bin/", StringComparison.Ordinal))
             .Concat(project.Descendants("Compile").Select(linked => linked.Attribute("Include")?.Value).OfType<string>()
                 .Select(path => Checkout.Relative(Path.GetFullPath(path, folder))))
             .Order(StringComparer.Ordinal);
         var references = new HashSet<string>();
-        AddReferences(project, references);
+        AddReferences(Paths[name], references);
         return new ProjectFile(
             name,
             [.. files],
@@ -39,16 +44,17 @@ internal sealed record ProjectFile(
             [.. project.Descendants("InternalsVisibleTo").Select(e => e.Attribute("Include")!.Value)]);
     }
 
-    private static XDocument Read(string name) => XDocument.Load(Checkout.PathOf($"src/{name}/{name}.csproj"));
+    private static string AssemblyOf(string path) =>
+        XDocument.Load(path).Descendants("AssemblyName").SingleOrDefault()?.Value ?? Path.GetFileNameWithoutExtension(path);
 
-    private static void AddReferences(XDocument project, HashSet<string> references)
+    private static void AddReferences(string path, HashSet<string> references)
     {
-        foreach (var reference in project.Descendants("ProjectReference"))
+        foreach (var reference in XDocument.Load(path).Descendants("ProjectReference"))
         {
-            var name = Path.GetFileNameWithoutExtension(reference.Attribute("Include")!.Value.Replace('\\', '/'));
-            if (references.Add(name))
+            var referenced = Path.GetFullPath(reference.Attribute("Include")!.Value, Path.GetDirectoryName(path)!);
+            if (references.Add(AssemblyOf(referenced)))
             {
-                AddReferences(Read(name), references);
+                AddReferences(referenced, references);
             }
         }
     }
