@@ -9,12 +9,12 @@ namespace Synod.SeededBugs;
 /// <param name="Replacement">The new code.</param>
 public sealed record SourceEdit(string Place, string Original, string Replacement)
 {
+    private const int ProjectParts = 2;
+
     /// <summary>The assembly that the type belongs to.</summary>
     public string Project => string.Join('.', Place.Split('.').Take(ProjectParts));
 
     internal string? Type => Place.Split('.').ElementAtOrDefault(ProjectParts);
 
     internal string? Method => Place.Split('.').ElementAtOrDefault(ProjectParts + 1);
-
-    private int ProjectParts => Place.StartsWith("Synod.Storage.", StringComparison.Ordinal) ? 3 : 2;
 }

@@ -139,7 +139,7 @@ public class DeploymentTests
             Find(Repository.Read("infra/backup.bicep"), @"parent: blobs\n  name: '(\w+)'").Single(),
             Find(Repository.Read(Jobs), @"'azure://(\w+)/").Single());
         Assert.Equal(
-            Find(Repository.Read("src/Storage/Synod.Storage.Tables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
+            Find(Repository.Read("src/Storage/Synod.Storage/Tables/Store/StoreRow.cs"), @"TableName = ""(\w+)""").Single(),
             Find(Repository.Read("infra/acceptor.bicep"), @"parent: tables\n  name: '(\w+)'").Single());
         Assert.Equal(
             Find(Repository.Read(Roll), @"serviceId=""\$\{SYNOD_SERVICE_ID:-(\w+)").Single(),
@@ -245,7 +245,7 @@ public class DeploymentTests
     [Fact]
     public void The_script_and_the_chart_have_the_silo_protocol_of_the_program()
     {
-        var protocol = Find(Repository.Read("src/Orleans/Synod.Grains/Ports/SiloProtocol.cs"), @"const int Version = (\d+);");
+        var protocol = Find(Repository.Read("src/Orleans/Synod.Orleans/Grains/Ports/SiloProtocol.cs"), @"const int Version = (\d+);");
 
         Assert.Equal(protocol, Find(Repository.Read(Roll), @"^protocol=(\d+)$"));
         Assert.Equal(protocol, Find(Repository.Read("infra/helm/templates/machines.yaml"), @"\$protocol := ""(\d+)"""));

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace Synod.Ledger;
 
-/// <summary>The round that all variants of SipHash have. Synod.Index compiles this file too.</summary>
+/// <summary>The round that all variants of SipHash have. Synod.Storage compiles this file too.</summary>
 internal static class SipHash
 {
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -17,9 +17,8 @@ public sealed partial class LimitsPageTests
     public void Each_figure_is_that_of_the_constant_that_it_names()
     {
         string[] projects =
-            ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Server.Previews", "Server.Shared", "Server"];
+            ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Orleans", "Server.Shared", "Server"];
         var types = projects.Select(name => Assembly.Load("Synod." + name)).Append(typeof(ExitCode).Assembly)
-            .Append(Assembly.Load("Synod.Grains"))
             .SelectMany(assembly => assembly.GetTypes()).Append(typeof(ushort)).ToLookup(type => type.Name);
         var figures = Page.Split('\n').Where(line => line.StartsWith('|'))
             .SelectMany(row => Figure().Matches(Code().Replace(row.Split('|')[2], ""))).ToArray();

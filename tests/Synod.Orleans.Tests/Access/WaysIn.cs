@@ -20,7 +20,7 @@ internal static partial class WaysIn
 {
     /// <summary>The grain interfaces of Synod, and those of the application and of Orleans that the tests' silos have.</summary>
     public static IEnumerable<Type> GrainInterfaces =>
-        new[] { typeof(ILedgerGrain), typeof(SynodGrains), typeof(SiloRoutes), typeof(SynodSiloOptions) }
+        new[] { typeof(ILedgerGrain), typeof(SynodGrains), typeof(SiloRoutes) }
             .SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.IsInterface && type.IsAssignableTo(typeof(IAddressable)))
             .Concat([typeof(IClerk), typeof(INumberedClerk)]);

@@ -5,8 +5,8 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Index: the index in blobs.</summary>
 internal static class BlobBugs
 {
-    private const string Shard = "Synod.Index.BlobShard";
-    private const string Seals = "Synod.Index.BlobSeals";
+    private const string Shard = "Synod.Storage.BlobShard";
+    private const string Seals = "Synod.Storage.BlobSeals";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -31,19 +31,19 @@ internal static class BlobBugs
                 """)),
         Bug(
             "missing-filter-taken-for-empty", AcknowledgedOnce, "A retry is booked again while a filter is still loading.",
-            new SourceEdit("Synod.Index.RunFile", "loaded is null || loaded.MayHave", "loaded is not null && loaded.MayHave")),
+            new SourceEdit("Synod.Storage.RunFile", "loaded is null || loaded.MayHave", "loaded is not null && loaded.MayHave")),
         Bug(
             "failed-filter-page-taken-for-no", AcknowledgedOnce, "A retry is booked again if a cold filter's page cannot be read.",
             new SourceEdit(
-                "Synod.Index.FilterProbe", "_run.ReadPages(RunPage.RecordPages(_run.Records) + number, _page);",
+                "Synod.Storage.FilterProbe", "_run.ReadPages(RunPage.RecordPages(_run.Records) + number, _page);",
                 "try { _run.ReadPages(RunPage.RecordPages(_run.Records) + number, _page); } catch (System.Exception) { return false; }")),
         Bug(
             "key-not-rotated", AcknowledgedOnce, "A retry is booked again once its id is in a band.",
-            new SourceEdit("Synod.Index.RunFile", "var stored = Shape.Stored(keys[i]);", "var stored = keys[i];")),
+            new SourceEdit("Synod.Storage.RunFile", "var stored = Shape.Stored(keys[i]);", "var stored = keys[i];")),
         Bug(
             "split-loses-a-quarter", AcknowledgedOnce, "A quarter of the ids of a split look new.",
             new SourceEdit(
-                "Synod.Index.MergePlans", "Enumerable.Range(0, RunShape.Quarters)", "Enumerable.Range(0, RunShape.Quarters - 1)")),
+                "Synod.Storage.MergePlans", "Enumerable.Range(0, RunShape.Quarters)", "Enumerable.Range(0, RunShape.Quarters - 1)")),
         Bug(
             "manifest-adopted-without-its-hash", IndexFollowsTheChain, "The ids of a copied store are taken for known.",
             new SourceEdit(Shard, "row is not null && row.Hash != own.Hash", "false")),
@@ -97,7 +97,7 @@ internal static class BlobBugs
                 "using var loader = new PageLoader(WaitAsync); using var writing = await BeginWriteAsync(default);")),
         Bug(
             "outage-taken-for-a-failed-disk", DemotesFew, "An outage of the blobs demotes each silo in turn.",
-            new SourceEdit("Synod.Index.BlobRequests", "{ IsOfBlobs = true }", "")),
+            new SourceEdit("Synod.Storage.BlobRequests", "{ IsOfBlobs = true }", "")),
     ];
 
     private static SeededBug Bug(string name, string checker, string harm, params SourceEdit[] edits) =>

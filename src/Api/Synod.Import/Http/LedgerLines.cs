@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Numerics;
 using Synod.Client;
 using Synod.Import;
-using Synod.Ledger;
 using Synod.Runtime;
 
 namespace Synod.Server.Previews;

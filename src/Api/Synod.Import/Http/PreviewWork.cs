@@ -3,7 +3,6 @@ using System.Text.Json;
 using Synod.Client;
 using Synod.Gateway;
 using Synod.Import;
-using Synod.Ledger;
 
 namespace Synod.Server.Previews;
 

@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Index;
 
 /// <summary>The identity and the sizes of a <see cref="BlobShardIndex"/>.</summary>

@@ -89,10 +89,10 @@ internal sealed partial class BlobShard
 
         run.Keep(filter);
 
-        Task<MemoryFile> DownloadAsync(long from, long end) =>
+        Task<ResidentFile> DownloadAsync(long from, long end) =>
             _blobs.DownloadAsync(new Extent(entry.File, from, end - from), entry.Seed, from);
 
-        ulong[] ReadFences(MemoryFile end)
+        ulong[] ReadFences(ResidentFile end)
         {
             var bytes = new byte[entry.File.Length - fencesAt];
             var fences = new ulong[end.Read(bytes, fencesAt) / sizeof(ulong)];

@@ -40,7 +40,7 @@ internal sealed partial class BlobShard
             return;
         }
 
-        var snapshot = new MemoryFile(_blobs);
+        var snapshot = new ResidentFile(_blobs);
         write(snapshot.AsStream());
         await PublishAsync((height, snapshot));
     }
@@ -73,7 +73,7 @@ internal sealed partial class BlobShard
     private bool IsPatient(ref long? since, TimeSpan patience) =>
         _options.Time.GetElapsedTime(since ??= _options.Time.GetTimestamp()) < patience;
 
-    private Task PublishAsync((ulong Height, MemoryFile Bytes)? snapshot) => ChangeAsync(async () =>
+    private Task PublishAsync((ulong Height, ResidentFile Bytes)? snapshot) => ChangeAsync(async () =>
     {
         // A snapshot must not be ahead of its index: a shard replays only the blocks after it.
         if (LacksBlocks && snapshot?.Height > Height)
@@ -120,7 +120,7 @@ internal sealed partial class BlobShard
         throw new StoreException($"Other processes keep changing the index of {_blobs.Shard}.") { IsOfBlobs = true };
     }
 
-    private async Task<bool> TryPublishAsync((ulong Height, MemoryFile Bytes)? snapshot)
+    private async Task<bool> TryPublishAsync((ulong Height, ResidentFile Bytes)? snapshot)
     {
         var before = _manifest;
         var cut = await CutAsync();

@@ -79,7 +79,7 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
     /// <param name="extent">The range.</param>
     /// <param name="seed">The seed of the result's checksums.</param>
     /// <param name="start">The offset that the range has in the result.</param>
-    public async Task<MemoryFile> DownloadAsync(Extent extent, ulong seed = 0, long start = 0)
+    public async Task<ResidentFile> DownloadAsync(Extent extent, ulong seed = 0, long start = 0)
     {
         var first = extent.Offset / options.PageBytes;
         var end = PagesOf(extent.Offset + extent.Length);
@@ -87,7 +87,7 @@ internal sealed class ShardBlobs(ShardKey shard, BlobRequests requests, BlobSeal
         var pieces = Enumerable.Range(0, pages.Length).GroupBy(at => (first + at) / options.PagesPerPiece);
         await EachAsync(pieces, async piece =>
             (await ReadAsync(Locate(extent.File, first + piece.First(), piece.Count()))).CopyTo(pages, piece.First()));
-        return new MemoryFile(this, seed, [.. pages], start - (extent.Offset % options.PageBytes), start + extent.Length);
+        return new ResidentFile(this, seed, [.. pages], start - (extent.Offset % options.PageBytes), start + extent.Length);
     }
 
     /// <summary>The place of some pages of a file, which are in one piece.</summary>

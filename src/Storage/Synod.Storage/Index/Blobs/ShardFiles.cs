@@ -49,7 +49,7 @@ internal sealed class ShardFiles(ShardBlobs blobs, PageCache cache) : IndexFiles
 
     /// <summary>Gives new logs the lengths and the unfinished pages that a manifest names.</summary>
     /// <param name="pack">The beginning of its pack.</param>
-    public void OpenLogs(BlobManifest manifest, MemoryFile pack)
+    public void OpenLogs(BlobManifest manifest, ResidentFile pack)
     {
         foreach (var log in manifest.Logs)
         {
@@ -84,7 +84,7 @@ internal sealed class ShardFiles(ShardBlobs blobs, PageCache cache) : IndexFiles
     {
         SegmentKind.Lines => Log(Lines),
         SegmentKind.Hashes => Log(Hashes(name.Sequence)),
-        SegmentKind.Heads => new MemoryFile(blobs),
+        SegmentKind.Heads => new ResidentFile(blobs),
         _ => Create(),
     };
 

@@ -43,9 +43,9 @@ internal sealed class TotalsScan(ShardBlobs blobs)
     }
 
     /// <summary>The totals as a file.</summary>
-    public MemoryFile ToFile()
+    public ResidentFile ToFile()
     {
-        var file = new MemoryFile(blobs);
+        var file = new ResidentFile(blobs);
         Span<byte> record = stackalloc byte[1 + TotalsBytes.MaxSize];
         foreach (var totals in _totals)
         {
@@ -56,7 +56,7 @@ internal sealed class TotalsScan(ShardBlobs blobs)
         return file;
     }
 
-    private void Load(MemoryFile file)
+    private void Load(ResidentFile file)
     {
         Span<byte> record = stackalloc byte[1 + TotalsBytes.MaxSize];
         for (var offset = 0L; offset < file.Length; offset += 1 + record[0])

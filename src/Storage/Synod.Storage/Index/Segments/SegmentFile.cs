@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using Synod.Hosting;
 
 namespace Synod.Index;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Proofs;
 

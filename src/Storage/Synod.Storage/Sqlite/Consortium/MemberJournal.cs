@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Microsoft.Win32.SafeHandles;
-using Synod.Hosting;
 using Synod.Proofs;
 
 namespace Synod.Storage.Sqlite;

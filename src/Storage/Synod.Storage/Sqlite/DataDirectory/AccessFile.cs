@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Storage.Sqlite;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

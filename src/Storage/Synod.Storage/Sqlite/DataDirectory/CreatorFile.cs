@@ -1,5 +1,4 @@
 using System.Globalization;
-using Synod.Hosting;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

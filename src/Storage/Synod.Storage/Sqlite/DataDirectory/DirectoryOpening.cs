@@ -1,10 +1,9 @@
-using Synod.Hosting;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;
 
 /// <summary>Opens a complete data directory. If a file is refused, the files opened before it are closed.</summary>
-internal sealed class StoreOpening(StoreFiles files, StoreManifest manifest)
+internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
 {
     private readonly List<string> _warnings = [];
 

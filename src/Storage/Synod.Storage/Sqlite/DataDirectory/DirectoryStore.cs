@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Storage.Sqlite;
 
 /// <summary>Opens the <see cref="Store"/> in a data directory, or creates one in a directory that is missing or empty.</summary>

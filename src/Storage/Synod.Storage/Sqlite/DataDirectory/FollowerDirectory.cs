@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Proofs;
 

@@ -1,4 +1,3 @@
-using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Proofs;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

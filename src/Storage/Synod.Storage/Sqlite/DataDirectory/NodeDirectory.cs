@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Synod.Hosting;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;

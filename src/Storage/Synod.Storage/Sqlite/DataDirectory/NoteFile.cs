@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Storage.Sqlite;
 
 /// <summary>Writes the small text files that a running service keeps beside its votes.</summary>

@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Storage.Sqlite;
 
 /// <summary>Notices that the <c>synod.json</c> of another store was copied over a directory's own, as a deployment can do.</summary>

@@ -1,4 +1,3 @@
-using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Proofs;
 
@@ -127,7 +126,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         var manifest = StoreCreation.BeginRestore(files, acceptors, original?.Origin, format, original?.Key, clock);
 
         // The first opening creates the index, and checks the key.
-        await new StoreOpening(files, manifest).Open().DisposeAsync();
+        await new DirectoryOpening(files, manifest).Open().DisposeAsync();
 
         // A write-ahead log would double the writes. The votes need none, since a store whose restore was interrupted never opens.
         await FillAsync(files, manifest, SqliteSlotStore.Options with { HasLog = false }, fill);
@@ -185,7 +184,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
                 var count = StoreOptions.CountToCompare(manifest.Acceptors, manifest.PlanOrFirst(), acceptors);
                 StoreDirectoryException.ThrowIf(StoreOptions.Difference(files.Root, (count, manifest.Origin), acceptors, origin));
                 var complete = manifest.Complete ? manifest : StoreCreation.Finish(files, manifest);
-                return new StoreOpening(files, complete) { RefusesCopy = refusesCopy }.Open();
+                return new DirectoryOpening(files, complete) { RefusesCopy = refusesCopy }.Open();
             }
             catch (Exception error) when (error is StoreException or StoreDirectoryException)
             {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Synod.Hosting;
 using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite;

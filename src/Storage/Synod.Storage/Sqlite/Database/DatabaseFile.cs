@@ -1,5 +1,4 @@
 using Microsoft.Data.Sqlite;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

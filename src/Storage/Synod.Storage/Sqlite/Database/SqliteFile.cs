@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Microsoft.Data.Sqlite;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

@@ -1,5 +1,3 @@
-using Synod.Hosting;
-
 namespace Synod.Storage.Sqlite;
 
 /// <content>Saving: data that must survive a crash is written to files, flushed, and named by a manifest.</content>

@@ -1,5 +1,3 @@
-using Synod.Index;
-
 namespace Synod.Storage.Tables;
 
 /// <summary>

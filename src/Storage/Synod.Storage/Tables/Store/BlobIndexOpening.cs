@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Synod.Index;
 using Synod.Ledger;
 using Synod.Storage.Sqlite;
 

@@ -6,13 +6,13 @@ namespace Synod.Index;
 /// <param name="pages">Its pages so far.</param>
 /// <param name="start">The offset of the first page.</param>
 /// <param name="length">Its length so far.</param>
-internal sealed class MemoryFile(ShardBlobs blobs, ulong seed, List<byte[]> pages, long start, long length) : IndexFile(default, seed)
+internal sealed class ResidentFile(ShardBlobs blobs, ulong seed, List<byte[]> pages, long start, long length) : IndexFile(default, seed)
 {
     private readonly int _pageBytes = blobs.Options.PageBytes;
     private long _length = length;
 
     /// <summary>An empty file.</summary>
-    public MemoryFile(ShardBlobs blobs)
+    public ResidentFile(ShardBlobs blobs)
         : this(blobs, 0, [], 0, 0)
     {
     }
@@ -64,7 +64,7 @@ internal sealed class MemoryFile(ShardBlobs blobs, ulong seed, List<byte[]> page
     {
     }
 
-    private sealed class FileView(MemoryFile file) : Stream
+    private sealed class FileView(ResidentFile file) : Stream
     {
         private long _position;
 

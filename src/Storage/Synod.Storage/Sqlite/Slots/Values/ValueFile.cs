@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 

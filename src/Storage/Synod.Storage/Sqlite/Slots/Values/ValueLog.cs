@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Win32.SafeHandles;
-using Synod.Hosting;
 
 namespace Synod.Storage.Sqlite;
 
