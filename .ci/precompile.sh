@@ -14,7 +14,7 @@ if ! "$crossgen" --version; then
   exit
 fi
 
-ours=$(basename -a src/Synod.*/ src/*/Synod.*/ | paste -sd '|')
+ours=$(basename -a src/Synod.*/ src/*/Synod.*/ Synod.Runtime | paste -sd '|')
 others='Orleans.@(Core*|Runtime|Serialization)|Npgsql|Azure.@(Core|Data.Tables)|System.CommandLine|Microsoft.Data.Sqlite'
 
 key_of() { cksum <"$1" | tr ' ' -; }

@@ -2,8 +2,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Access;
 using Synod.Gateway;
-using Synod.Runtime;
 using Synod.Silo;
 
 namespace Synod.Orleans.Tests;

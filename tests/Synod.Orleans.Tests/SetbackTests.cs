@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Ledgers;
 using Synod.Runtime;
 using Synod.Server;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Shards;
 using Synod.Grains;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

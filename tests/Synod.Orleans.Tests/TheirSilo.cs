@@ -1,7 +1,8 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
+using Synod.Engine.Shards;
 
 namespace Synod.Orleans.Tests;
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Orleans.Runtime.GrainDirectory;
 using Orleans.Runtime.Hosting;
+using Synod.Engine.Hosts;
 using Synod.Gateway;
 using Synod.Gateway.Tests;
 using Synod.Grains;

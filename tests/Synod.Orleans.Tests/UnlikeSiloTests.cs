@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Configuration;
 using Orleans.Metadata;
+using Synod.Engine.Ports;
 using Synod.Grains;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

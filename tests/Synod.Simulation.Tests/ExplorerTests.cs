@@ -11,11 +11,11 @@ public class ExplorerTests
     private static readonly Dictionary<string, SourceEdit> Found = new()
     {
         ["late-copy-reads-no-plan"] = new(
-            "Synod.Runtime.SlotSettler", "await RequireUnfinishedAsync(cancellationToken); var votes = hasMajority",
+            "Synod.Engine.SlotSettler", "await RequireUnfinishedAsync(cancellationToken); var votes = hasMajority",
             "var votes = hasMajority"),
-        ["late-erasure-reads-no-plan"] = new("Synod.Runtime.AcceptorSet", "IsInUse is not null &&", "IsInUse is not null && Count < 0 &&"),
+        ["late-erasure-reads-no-plan"] = new("Synod.Engine.AcceptorSet", "IsInUse is not null &&", "IsInUse is not null && Count < 0 &&"),
         ["retired-acceptor-promises-nothing"] = new(
-            "Synod.Runtime.StoreAcceptors", "SlotState(above, erased)", "SlotState(promised, erased)"),
+            "Synod.Engine.StoreAcceptors", "SlotState(above, erased)", "SlotState(promised, erased)"),
     };
 
     [Theory]

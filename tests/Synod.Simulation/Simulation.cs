@@ -1,3 +1,4 @@
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -1,7 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Storage.Contract;
 

@@ -1,3 +1,5 @@
+using Synod.Engine.Access;
+
 namespace Synod.Runtime;
 
 /// <summary>Creates API keys in a store that allows every format.</summary>

@@ -4,7 +4,9 @@ using Synod.Client;
 
 namespace Synod.TestKit;
 
-/// <summary>Lifts the deadlines that are options of the client or of Orleans. <see cref="Runtime.Timeouts"/> has the service's.</summary>
+/// <summary>
+/// Lifts the deadlines that are options of the client or of Orleans. <see cref="Engine.Ports.Timeouts"/> has the service's.
+/// </summary>
 internal static class Patient
 {
     private static readonly TimeSpan Never = TimeSpan.FromDays(1);

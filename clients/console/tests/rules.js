@@ -64,7 +64,7 @@ promise('the search ignores case and accents, and shows the name that it found',
 });
 
 promise('the console folds each character as the service does', async () => {
-  const table = await readFile(new URL('../../../src/Core/Synod.Runtime/Results/FoldingTable.Entries.cs', import.meta.url), 'utf8');
+  const table = await readFile(new URL('../../../src/Core/Synod.Contracts/FoldingTable.Entries.cs', import.meta.url), 'utf8');
   const textOf = hex => String.fromCodePoint(...hex.split('+').filter(Boolean).map(code => parseInt(code, 16)));
 
   // This Node.js may know fewer characters than the one that wrote the table.

@@ -1,9 +1,11 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Gateway;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Synod.Engine.Ports;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using Synod.Engine.Ports;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

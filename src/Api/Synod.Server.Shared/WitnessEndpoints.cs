@@ -2,8 +2,9 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

@@ -2,9 +2,11 @@ using System.ComponentModel;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Client;
 using Synod.Embedded;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Gateway;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Testing;

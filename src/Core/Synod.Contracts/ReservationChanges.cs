@@ -1,6 +1,6 @@
 namespace Synod.Runtime;
 
-/// <summary>A page of the result of <see cref="ListReservationChanges"/>.</summary>
+/// <summary>A page of the result of <c>ListReservationChanges</c>.</summary>
 /// <param name="Ids">The changed transactions that have an account on the participant.</param>
 /// <param name="Through">The participant's cursor after these changes.</param>
 /// <param name="HasMore">True if another page follows.</param>

@@ -35,7 +35,7 @@ public enum UnavailableReason
     TermOver,
 
     /// <summary>
-    /// The command's deadline (<see cref="Validity.NotAfter"/>) passed before the shard could execute it. The sender retries, unless a part
+    /// The command's deadline (<c>Validity.NotAfter</c>) passed before the shard could execute it. The sender retries, unless a part
     /// of the batch was executed.
     /// </summary>
     TooLate,
@@ -90,7 +90,7 @@ public sealed class UpgradeIncompleteException(int format, IReadOnlyList<string>
     /// <summary>The names of the processes that prevent the feature's use.</summary>
     public IReadOnlyList<string> Processes { get; } = processes;
 
-    /// <summary>The lowest <see cref="EngineOptions.MaxFormat"/> of the processes; null if their versions are the cause.</summary>
+    /// <summary>The lowest <c>EngineOptions.MaxFormat</c> of the processes; null if their versions are the cause.</summary>
     public int? MaxFormat { get; } = maxFormat;
 
     /// <inheritdoc/>

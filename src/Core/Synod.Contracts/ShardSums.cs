@@ -26,7 +26,7 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
     public int? MostSums { get; init; }
 
     /// <summary>
-    /// The pattern that account ids must match (<see cref="SumAccounts.Match"/>). It is set only inside a shard's process. Between silos
+    /// The pattern that account ids must match (<c>SumAccounts.Match</c>). It is set only inside a shard's process. Between silos
     /// the pattern is sent as a field of the query, because an older silo would ignore an unknown field of the filter and add up all
     /// accounts.
     /// </summary>
@@ -36,7 +36,7 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
     internal SumFilter Matching(string? pattern) => this with { Prefix = IdPattern.Narrow(Prefix, pattern), Match = pattern };
 }
 
-/// <summary>A shard's response to <see cref="MeasureShard"/>, the first step of adding up all shards at one instant.</summary>
+/// <summary>A shard's response to <c>MeasureShard</c>, the first step of adding up all shards at one instant.</summary>
 /// <param name="Entries">How many entries the shard's tree had.</param>
 /// <param name="Pause">Identifies the pause of the shard's writes that this step began, so that step 2 can end it; 0 for no pause.</param>
 public sealed record ShardSize(ulong Entries, ulong Pause);

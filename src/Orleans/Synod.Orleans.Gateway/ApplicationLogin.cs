@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Access;
 using Synod.Gateway;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans;
 

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Primitives;
+using Synod.Engine.Access;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Orleans;
 

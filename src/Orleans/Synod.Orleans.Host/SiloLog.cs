@@ -22,6 +22,6 @@ internal static class SiloLog
             ["Polly"] = LogLevel.Warning,
             ["Synod"] = LogLevel.Warning,
             ["Synod.Grains"] = LogLevel.Information,
-            ["Synod.Runtime.SiloShards"] = LogLevel.Information,
+            ["Synod.Engine.Hosts.SiloShards"] = LogLevel.Information,
         });
 }

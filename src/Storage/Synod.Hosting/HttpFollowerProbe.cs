@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Hosting;
 

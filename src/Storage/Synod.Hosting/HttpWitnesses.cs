@@ -1,6 +1,6 @@
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Hosting;
 

@@ -1,5 +1,8 @@
 using Microsoft.Extensions.Logging;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 
 namespace Synod.Hosting;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Hosting;
 

@@ -1,5 +1,7 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Storage.Tables;
 
 namespace Synod.Cli;

@@ -1,6 +1,8 @@
 using Synod.Client;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,6 +1,9 @@
 using Synod.Consensus;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,5 +1,6 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

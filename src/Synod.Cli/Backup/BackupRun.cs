@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Repair;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

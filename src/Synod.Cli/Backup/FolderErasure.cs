@@ -1,5 +1,5 @@
+using Synod.Engine.Repair;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
 
 namespace Synod.Cli;
 

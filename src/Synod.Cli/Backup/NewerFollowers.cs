@@ -1,6 +1,7 @@
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

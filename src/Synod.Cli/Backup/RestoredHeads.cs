@@ -1,4 +1,5 @@
-using Synod.Runtime;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli;
 

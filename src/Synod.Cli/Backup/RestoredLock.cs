@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli;
 

@@ -1,6 +1,8 @@
 using System.Text;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Hosts;
+using Synod.Engine.Repair;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,4 +1,4 @@
-using Synod.Runtime;
+using Synod.Engine.Repair;
 
 namespace Synod.Cli;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Spectre.Console;
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Storage.Postgres;
 
 namespace Synod.Cli;

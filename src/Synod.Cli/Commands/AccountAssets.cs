@@ -1,5 +1,5 @@
 using Synod.Client;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli;
 

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 using Synod.Storage.Tables;
 

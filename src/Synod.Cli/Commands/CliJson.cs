@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using Synod.Engine.Repair;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

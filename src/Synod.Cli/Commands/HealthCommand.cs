@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli;
 

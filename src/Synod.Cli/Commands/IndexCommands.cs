@@ -1,5 +1,8 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;

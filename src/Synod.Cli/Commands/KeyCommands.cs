@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
 using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Runtime;

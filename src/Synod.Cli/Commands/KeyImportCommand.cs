@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Engine.Access;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

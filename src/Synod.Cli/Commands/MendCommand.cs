@@ -1,5 +1,10 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
 using Synod.Hosting;
 using Synod.Proofs;
 using Synod.Runtime;

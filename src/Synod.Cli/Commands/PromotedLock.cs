@@ -1,4 +1,4 @@
-using Synod.Runtime;
+using Synod.Engine.Access;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

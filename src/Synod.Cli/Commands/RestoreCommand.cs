@@ -1,7 +1,8 @@
 using System.CommandLine;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Silo;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Postgres;

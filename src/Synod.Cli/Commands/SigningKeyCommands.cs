@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Serialization.Metadata;
+using Synod.Engine.Repair;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.AzureTables;
 
 namespace Synod.Cli;

@@ -16,7 +16,7 @@ internal static class StatusCommand
     private const int MaxReasons = 10;
 
     // A leader pushes its blocks to the standby in groups.
-    private const int NormalLag = Synod.Runtime.BlockGroups.MaxBlocks;
+    private const int NormalLag = Synod.Engine.Shards.BlockGroups.MaxBlocks;
 
     public static Command Build(CommonOptions options) =>
         options.Online(new Command("status", "Show the status of the service: its processes, its storage and all shards."))

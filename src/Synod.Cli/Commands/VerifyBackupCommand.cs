@@ -1,5 +1,5 @@
+using Synod.Engine.Access;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Cli;
 

@@ -1,3 +1,4 @@
+using Synod.Engine.Shards;
 using Synod.Gateway;
 using Synod.Runtime;
 

@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Spectre.Console;
 using Synod.Client;
-using Synod.Runtime;
+using Synod.Engine.Shards;
 using Synod.Storage.Postgres;
 
 namespace Synod.Cli;

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Server;
 using Synod.Silo;
 using Synod.Storage.Sqlite;

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Synod.Client;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli;
 

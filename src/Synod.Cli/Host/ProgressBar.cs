@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Synod.Runtime;
+using Synod.Engine.Shards;
 
 namespace Synod.Cli;
 

@@ -1,5 +1,7 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

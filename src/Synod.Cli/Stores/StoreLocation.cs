@@ -1,4 +1,6 @@
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Cli;

@@ -1,4 +1,6 @@
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Postgres;
 using Synod.Storage.Tables;

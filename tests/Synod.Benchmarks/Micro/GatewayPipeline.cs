@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Hosts;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Benchmarks;
 

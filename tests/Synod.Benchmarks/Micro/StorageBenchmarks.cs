@@ -1,7 +1,7 @@
 using BenchmarkDotNet.Attributes;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Benchmarks;

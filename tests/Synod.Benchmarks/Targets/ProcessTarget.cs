@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

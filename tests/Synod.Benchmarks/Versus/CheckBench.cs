@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Benchmarks;
 

@@ -1,3 +1,4 @@
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Index;
 using Synod.Runtime;

@@ -132,7 +132,7 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
         await _books.PayAsync(site.Url);
         await site.StopAsync();
         await Books.RunAsync(url, "promote", "--data", _files["replica"], "--after-loss", "--key", site.Key);
-        await using (var promoted = await ServeAsync([.. serve, "--first-key", Runtime.AccessKey.HashOf(Site.AdminKey)]))
+        await using (var promoted = await ServeAsync([.. serve, "--first-key", Engine.Access.AccessKey.HashOf(Site.AdminKey)]))
         {
             await _books.AssertRevokedKeysDoNotPayAsync(url);
             await _books.PayAsync(url);

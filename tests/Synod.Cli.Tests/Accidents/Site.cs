@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using Synod.Runtime;
+using Synod.Engine.Access;
 
 namespace Synod.Cli.Tests.Accidents;
 

@@ -2,8 +2,11 @@ using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Cli.Tests;

@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Cli.Tests;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Access;
 using Synod.Server;
 
 namespace Synod.Cli.Tests;

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 using Xunit.Abstractions;
 

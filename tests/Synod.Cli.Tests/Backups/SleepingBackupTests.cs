@@ -1,5 +1,6 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Votes;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Server;
 using Synod.Storage.Sqlite;
 

@@ -60,7 +60,7 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     public async Task An_index_is_refused_also_with_a_key_that_an_older_version_left_there(string file)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(Data, file))!);
-        File.WriteAllText(Path.Combine(Data, "access.json"), Runtime.AccessKeys.None.ToString());
+        File.WriteAllText(Path.Combine(Data, "access.json"), Engine.Access.AccessKeys.None.ToString());
         File.WriteAllText(Path.Combine(Data, file), "");
 
         await AssertIndexIsRefusedAsync();

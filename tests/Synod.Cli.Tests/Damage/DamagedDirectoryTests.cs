@@ -79,7 +79,7 @@ public sealed class DamagedDirectoryTests(DamagedDirectoryTests.Original origina
     [Fact]
     public async Task A_store_that_has_lost_the_only_document_of_its_keys_stays_locked_until_a_new_key()
     {
-        var options = new ServerOptions(_scratch.Data, "http://127.0.0.1:0") { FirstKey = Runtime.AccessKey.HashOf("first") };
+        var options = new ServerOptions(_scratch.Data, "http://127.0.0.1:0") { FirstKey = Engine.Access.AccessKey.HashOf("first") };
         await (await RunningServer.StartAsync(options)).DisposeAsync();
         File.Delete(Path.Combine(_scratch.Data, "access.json"));
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Reflection;
 using System.Text.RegularExpressions;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Cli.Tests;
 
@@ -17,7 +17,7 @@ public sealed partial class LimitsPageTests
     public void Each_figure_is_that_of_the_constant_that_it_names()
     {
         string[] projects =
-            ["Consensus", "Proofs", "Ledger", "Runtime", "Hosting", "Import", "Gateway", "Orleans", "Server.Shared", "Server"];
+            ["Consensus", "Proofs", "Ledger", "Runtime", "Engine", "Hosting", "Import", "Gateway", "Orleans", "Server.Shared", "Server"];
         var types = projects.Select(name => Assembly.Load("Synod." + name)).Append(typeof(ExitCode).Assembly)
             .SelectMany(assembly => assembly.GetTypes()).Append(typeof(ushort)).ToLookup(type => type.Name);
         var figures = Page.Split('\n').Where(line => line.StartsWith('|'))

@@ -105,7 +105,7 @@ public sealed class KeyLogTests : IDisposable
             using var admin = Connect(_secret);
             await Patient.Client(admin).ImportKeysAsync([new KeyLogChange("created", $"{1:x32}")
             {
-                Name = "old", Hash = Runtime.AccessKey.HashOf(Old), May = ["administer"], At = new(1), ExpiresAt = new(2),
+                Name = "old", Hash = Engine.Access.AccessKey.HashOf(Old), May = ["administer"], At = new(1), ExpiresAt = new(2),
             }]);
             await RunAsync(Backup);
         }
@@ -144,7 +144,8 @@ public sealed class KeyLogTests : IDisposable
         await RunAsync("ledger create bank");
         using var reader = Connect(await CreateAsync("reader --rate 1"));
         using var burst = new StringContent(
-            string.Join('\n', Enumerable.Range(0, Runtime.TransactionRates.Burst).Select(Payment)), Encoding.UTF8, "application/x-ndjson");
+            string.Join('\n', Enumerable.Range(0, Engine.Access.TransactionRates.Burst).Select(Payment)), Encoding.UTF8,
+            "application/x-ndjson");
         Assert.True((await reader.PostAsync(Payments, burst)).IsSuccessStatusCode);
         Assert.Equal(HttpStatusCode.TooManyRequests, (await reader.PostAsync(Payments, burst)).StatusCode);
         reader.DefaultRequestHeaders.Add("Accept", "text/event-stream");
@@ -152,7 +153,7 @@ public sealed class KeyLogTests : IDisposable
         await RunAsync("key revoke reader");
         await Assert.ThrowsAnyAsync<IOException>(() => stream.CopyToAsync(Stream.Null));
 
-        File.Move(_scratch.Write("marker", Runtime.AccessKeys.MarkerOf(999)), Text, overwrite: true);
+        File.Move(_scratch.Write("marker", Engine.Access.AccessKeys.MarkerOf(999)), Text, overwrite: true);
         await Eventually.TrueAsync(async () => await StatusAsync(_secret) == HttpStatusCode.ServiceUnavailable);
         await Eventually.TrueAsync(async () => (await admin.GetStringAsync("/v1/status")).Contains("slot 999", StringComparison.Ordinal));
         using var payment = new StringContent(Payment(0), Encoding.UTF8, "application/json");

@@ -1,5 +1,5 @@
 using System.Net;
-using Synod.Runtime;
+using Synod.Engine.Access;
 using Synod.Server;
 using static Synod.Cli.Tests.Following;
 

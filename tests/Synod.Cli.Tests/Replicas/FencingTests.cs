@@ -2,9 +2,9 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Server;
 using static Synod.Cli.Tests.Following;
 

@@ -3,9 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
 using Orleans.TestingHost;
 using Synod.Azurite;
+using Synod.Engine.Ports;
 using Synod.Grains;
 using Synod.Orleans.Tests;
-using Synod.Runtime;
 using Synod.Storage.AzureTables;
 
 namespace Synod.Orleans.AzureTables.Tests;

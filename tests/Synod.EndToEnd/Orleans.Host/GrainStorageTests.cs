@@ -5,6 +5,7 @@ using Orleans.Configuration;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
 using Orleans.TestingHost;
+using Synod.Engine.Ports;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using static Synod.Silo.Tests.GrainBackend;

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Orleans.Configuration;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Silo.Tests;

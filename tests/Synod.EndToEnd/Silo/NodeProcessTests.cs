@@ -163,7 +163,7 @@ public sealed class NodeProcessTests
     public async Task Restored_nodes_admit_nobody_until_they_have_a_key(bool usesFirstKey)
     {
         const string First = "synod_first";
-        string[] firstKey = ["--first-key", Runtime.AccessKey.HashOf(First)];
+        string[] firstKey = ["--first-key", Engine.Access.AccessKey.HashOf(First)];
         using var scratch = new Scratch();
         await using var nodes = ProcessCluster.OfNodes(scratch.Root);
         await using (await ServerProcess.StartAsync(scratch.Data, firstKey))

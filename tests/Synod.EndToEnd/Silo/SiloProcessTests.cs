@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using Synod.Cli;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Silo.Tests;
 

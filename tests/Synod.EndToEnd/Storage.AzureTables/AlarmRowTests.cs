@@ -1,5 +1,5 @@
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Tables;
 
 namespace Synod.Storage.AzureTables.Tests;

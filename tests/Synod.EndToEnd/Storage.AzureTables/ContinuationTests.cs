@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Web;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 using Synod.Storage.Tables;
 

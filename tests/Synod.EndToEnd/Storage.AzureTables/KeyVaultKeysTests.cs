@@ -3,9 +3,9 @@ using System.Text;
 using Azure;
 using Azure.Security.KeyVault.Keys;
 using Azure.Security.KeyVault.Keys.Cryptography;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Storage.AzureTables.Tests;
 

@@ -1,6 +1,6 @@
 using Azure.Core.Pipeline;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.AzureTables.Tests;

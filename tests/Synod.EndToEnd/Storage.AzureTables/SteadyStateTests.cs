@@ -1,6 +1,9 @@
 using Azure.Core.Pipeline;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

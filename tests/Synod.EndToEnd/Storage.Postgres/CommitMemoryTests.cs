@@ -1,6 +1,6 @@
 using Npgsql;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 using Synod.Storage.Tables;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Transactions;
 using Npgsql;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 using Synod.Storage.Tables;
 

@@ -1,6 +1,6 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 using Synod.Storage.Tables;
 using Synod.Storage.Tables.Tests;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Npgsql;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Tables;
 
 namespace Synod.Storage.Postgres.Tests;

@@ -1,8 +1,8 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Index;
-using Synod.Runtime;
 using Synod.Storage.Tables;
 
 namespace Synod.Scenarios.Year;

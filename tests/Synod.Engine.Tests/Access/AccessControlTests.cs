@@ -1,6 +1,6 @@
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 public class AccessControlTests
 {

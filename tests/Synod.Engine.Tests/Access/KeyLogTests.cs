@@ -4,7 +4,7 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 public sealed class KeyLogTests
 {

@@ -1,6 +1,6 @@
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Two processes on one store. Neither reloads its keys periodically.</summary>
 public class NewKeyTests

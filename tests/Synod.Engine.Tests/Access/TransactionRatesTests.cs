@@ -1,6 +1,6 @@
-using static Synod.Runtime.TransactionRates;
+using static Synod.Engine.Access.TransactionRates;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The token buckets of callers.</summary>
 public class TransactionRatesTests

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A store in memory whose acceptors change, and the servers on it.</summary>
 internal sealed class ChangingStore(int acceptors) : IAsyncDisposable

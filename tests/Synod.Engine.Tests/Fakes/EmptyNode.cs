@@ -2,7 +2,7 @@ using System.Globalization;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>One of three nodes of a store without votes. Its address is its number.</summary>
 internal sealed class EmptyNode(int place) : INodeDisk, INodePeers, INodePeer

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A ledger on the simulator's clock, as a process sees it whose reads of events a test counts and intercepts.</summary>
 internal sealed class EventBank : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Alarms in memory that a test can lose, damage or delay.</summary>
 internal sealed class FaultyAlarmStore : IAlarmStore

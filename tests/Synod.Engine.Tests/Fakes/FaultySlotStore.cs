@@ -2,7 +2,7 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// A slot store in memory with the faults of a real one: a write that fails, a write that is applied and whose answer is

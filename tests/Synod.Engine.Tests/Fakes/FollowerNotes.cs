@@ -1,7 +1,7 @@
 using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Keeps the first evidence of a follower, and no checkpoints.</summary>
 internal sealed class FollowerNotes : IFollowerNotes, ICosignedNotes

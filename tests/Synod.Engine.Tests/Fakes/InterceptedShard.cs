@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A shard whose commands a test can intercept.</summary>
 internal sealed class InterceptedShard(IShard inner) : IShard

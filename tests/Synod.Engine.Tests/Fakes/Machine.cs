@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>One machine's disks and clock, on which servers are started, crashed and started again.</summary>
 internal sealed class Machine(int acceptors = 1) : IAsyncDisposable

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The progress of the weekly check, in memory.</summary>
 internal sealed class MemoryCheckNotes : ICheckNotes

@@ -1,7 +1,7 @@
 using System.Numerics;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// A ledger kept a second time in the plainest way, by going through all blocks of all shards: what the homes decided, applied to the

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Commands of all kinds, drawn by a seed: some are refused, and some concern accounts of several shards.</summary>
 internal sealed class RandomBooks(int seed)

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The thread pool and the system's clock, for a <c>[ThreadedFact]</c>. It asserts only what holds at any speed.</summary>
 [SuppressMessage("ApiDesign", "RS0030", Justification = "Thread safety cannot be tested on one thread.")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// A ledger of three shards, whose steps a test can stop. <see cref="Ledger"/> is one process' way to it; <see cref="NewLedger"/>

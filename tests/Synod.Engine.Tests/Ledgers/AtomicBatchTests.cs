@@ -1,8 +1,8 @@
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Atomic batches and previews: in one block with other callers, and on several shards.</summary>
 public class AtomicBatchTests

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The closing of all shards' books.</summary>
 public class ClosingTests

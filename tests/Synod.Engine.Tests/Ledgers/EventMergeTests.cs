@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Pages of events of a ledger in which one shard has many more entries than its first answer may examine.</summary>
 public class EventMergeTests

@@ -1,7 +1,7 @@
 using Synod.Ledger;
 using Synod.Proofs;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Readers that wait with a prefix share one read of each block.</summary>
 public class EventWatchTests

@@ -1,7 +1,7 @@
 using System.Numerics;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Sums, statements and the journal of a period are what a plain scan of all blocks says, each as of one moment.</summary>
 public class PeriodTests

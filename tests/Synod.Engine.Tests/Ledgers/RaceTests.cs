@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A race never charges twice. The hotel has reserved 200 of Ada's money.</summary>
 public class RaceTests

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Clients that compete for the same money at the same time, on one shard and across four.</summary>
 public class AtOnceTests

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The erasures that a rebuild of an index has met.</summary>
 public class RebuildErasuresTests

@@ -1,6 +1,6 @@
 using Synod.Simulation;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The scheduler on which the other tests run.</summary>
 public class SchedulerTests

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A store raises its format number before it gets an entry that older programs cannot read.</summary>
 public class StoreFormatTests

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Totals in bytes: for each amount, the number of its bytes and then the bytes without leading zeros.</summary>
 public class TotalsBytesTests

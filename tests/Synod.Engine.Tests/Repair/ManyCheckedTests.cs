@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The weekly check of many small shards.</summary>
 public class ManyCheckedTests

@@ -2,9 +2,9 @@ using System.Text;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Acceptor 1 is away, and then gets every vote. Each start is a new leader with an empty disk, after a crash.</summary>
 public sealed class MissedVotesTests

@@ -1,11 +1,11 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Faulty votes are found, and written anew from a majority of the others.</summary>
 public sealed class RepairTests

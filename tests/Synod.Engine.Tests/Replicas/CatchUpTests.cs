@@ -3,9 +3,9 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A new read replica takes pages of small blocks in batches. Here two pages make a batch.</summary>
 [Trait("Tier", "Thorough")]

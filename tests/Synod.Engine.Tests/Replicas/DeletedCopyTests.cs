@@ -3,9 +3,9 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A follower that was stopped, and then finds the tombstone of a ledger that it has copied.</summary>
 public class DeletedCopyTests

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A new read replica is unready until it has the heights that its source had.</summary>
 public sealed class FirstCatchUpTests : IAsyncDisposable

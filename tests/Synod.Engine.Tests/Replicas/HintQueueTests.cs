@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>When a read replica takes more hints (docs/internals/replicas.md, "Sleeping ledgers").</summary>
 public sealed class HintQueueTests

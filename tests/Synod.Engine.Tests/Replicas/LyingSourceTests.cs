@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A follower takes nothing from a source that the service's key has not vouched for, and keeps the evidence.</summary>
 public sealed class LyingSourceTests : IAsyncDisposable

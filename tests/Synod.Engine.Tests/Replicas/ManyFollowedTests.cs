@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A follower of many shards asks for their heads, and fetches only those that have grown.</summary>
 public sealed class ManyFollowedTests : IAsyncDisposable

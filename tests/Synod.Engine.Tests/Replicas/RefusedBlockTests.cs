@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A read replica starts without a source, on votes whose newest block its index may refuse.</summary>
 public sealed class RefusedBlockTests : IAsyncDisposable

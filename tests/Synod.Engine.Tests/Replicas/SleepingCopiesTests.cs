@@ -4,9 +4,9 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A read replica of a source whose ledgers sleep compares heads, and closes its idle copies.</summary>
 public sealed class SleepingCopiesTests : IAsyncDisposable

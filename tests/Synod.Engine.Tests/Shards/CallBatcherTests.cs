@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// Calls that share messages (docs/internals/orleans.md, "Call batching"). Each call is answered with its letter in upper case.

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A batch that needs two blocks is halved, and its second half is executed while the first is decided.</summary>
 public sealed class DividedBatchTests : IAsyncDisposable

@@ -1,9 +1,9 @@
 using System.Text;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Erased metadata is in no vote any more, and all proofs stay valid.</summary>
 public class ErasureTests

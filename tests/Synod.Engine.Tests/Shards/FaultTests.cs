@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Stores that fail before, after and around a write: nothing acknowledged is lost, nothing happens twice.</summary>
 public class FaultTests

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A new transaction is answered without a look-up, and the answer equals what a look-up would find.</summary>
 public class FreshTransactionTests

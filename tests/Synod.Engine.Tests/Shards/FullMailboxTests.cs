@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>What a shard whose disk hangs still takes, and what it drops.</summary>
 public class FullMailboxTests

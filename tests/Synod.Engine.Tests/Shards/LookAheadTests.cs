@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Commands for the next block are looked up while the current one is written. The answers stay the same.</summary>
 public sealed class LookAheadTests : IAsyncDisposable

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// Many transactions are executed on the assumption that all are new, while their look-up runs and the previous block is being

@@ -1,9 +1,9 @@
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Crashes, restarts, second processes and disks that came from somewhere else.</summary>
 public class RecoveryTests

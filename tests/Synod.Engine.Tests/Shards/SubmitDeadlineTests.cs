@@ -1,6 +1,6 @@
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>No caller waits longer than the limit for acceptors that do not decide, and each caller has its own deadline.</summary>
 public class SubmitDeadlineTests

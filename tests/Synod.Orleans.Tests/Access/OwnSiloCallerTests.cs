@@ -87,7 +87,7 @@ public sealed class OwnSiloCallerTests : IDisposable
             .AddSynodLedger(ledger => ledger.Data = _scratch.Data).AddSynodClient(new() { ApiKey = OwnKey }).CheckSynodCallers());
         await Bank.OpenAsync(silo.Grains);
         var access = silo.Services.GetRequiredService<ClusterPorts>().Access!;
-        await access.EnsureFirstAsync(Runtime.AccessKey.HashOf(OwnKey), default);
+        await access.EnsureFirstAsync(Engine.Access.AccessKey.HashOf(OwnKey), default);
         var ledger = silo.Services.GetRequiredService<ISynodClient>();
         var tenant = await ledger.CreateKeyAsync(new NewKey("tenant", ["bank/call"]));
         using var app = await silo.ConnectAsync();

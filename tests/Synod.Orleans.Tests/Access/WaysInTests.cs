@@ -36,7 +36,7 @@ public sealed class WaysInTests : IDisposable
     {
         await using var silo = await GuardedSilo.StartAsync(new ClusterStore(slotGrains: true).AddTo);
         await Bank.OpenAsync(silo.Services.GetRequiredService<IGrainFactory>());
-        await silo.Services.GetRequiredService<ClusterPorts>().Access!.EnsureFirstAsync(Runtime.AccessKey.HashOf("first"), default);
+        await silo.Services.GetRequiredService<ClusterPorts>().Access!.EnsureFirstAsync(Engine.Access.AccessKey.HashOf("first"), default);
         _secrets["revoked"] = (await silo.Ledger.CreateKeyAsync(new NewKey("revoked", ["administer"]))).Secret;
         _secrets["tenant"] = (await silo.Ledger.CreateKeyAsync(new NewKey("tenant", ["other/administer"]))).Secret;
         _secrets["reader"] = (await silo.Ledger.CreateKeyAsync(new NewKey("reader", ["read"]))).Secret;

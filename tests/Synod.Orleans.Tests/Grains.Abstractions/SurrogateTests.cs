@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

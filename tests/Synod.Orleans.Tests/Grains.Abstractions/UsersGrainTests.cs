@@ -80,7 +80,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
     [Fact]
     public void An_inner_exception_of_any_type_does_not_keep_a_result_from_loading()
     {
-        var inner = new Runtime.NoQuorumException([new Runtime.StoreException("The disk is full.")]);
+        var inner = new Engine.Ports.NoQuorumException([new Engine.Ports.StoreException("The disk is full.")]);
         var why = new Runtime.OutcomeUnknownException("No answer.", inner);
         var storedBefore = Box<Runtime.CommandResult>.Save(hosts.BareState, new Runtime.CommandResult.Failed(why));
 

@@ -1,3 +1,6 @@
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;

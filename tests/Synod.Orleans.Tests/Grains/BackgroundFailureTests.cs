@@ -1,5 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
 using Synod.Runtime;

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 

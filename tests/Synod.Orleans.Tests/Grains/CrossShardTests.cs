@@ -1,5 +1,6 @@
 using System.Numerics;
 using Orleans.TestingHost;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

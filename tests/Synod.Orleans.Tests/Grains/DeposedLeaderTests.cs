@@ -1,6 +1,7 @@
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;
 

@@ -2,6 +2,7 @@ using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 

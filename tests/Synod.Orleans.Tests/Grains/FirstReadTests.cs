@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 

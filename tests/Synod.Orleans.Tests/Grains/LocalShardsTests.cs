@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Core.Internal;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
 using Synod.Orleans.Tests;
 using Synod.Runtime;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;

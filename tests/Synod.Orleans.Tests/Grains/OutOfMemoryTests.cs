@@ -2,6 +2,9 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 

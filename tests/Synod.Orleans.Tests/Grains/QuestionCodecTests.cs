@@ -1,6 +1,8 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 

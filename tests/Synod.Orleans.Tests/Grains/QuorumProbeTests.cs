@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
-using Synod.Runtime;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
 namespace Synod.Grains.Tests;
 

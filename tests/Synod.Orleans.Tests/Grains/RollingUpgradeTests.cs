@@ -2,6 +2,8 @@ using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Metadata;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Orleans.Tests;
 using Synod.Runtime;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 

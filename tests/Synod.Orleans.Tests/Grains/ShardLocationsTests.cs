@@ -29,7 +29,7 @@ public class ShardPlacesTests
         members.Set(Silo(2), SiloStatus.ShuttingDown);
         members.Set(Silo(3), SiloStatus.Dead);
 
-        Assert.Equal([new Runtime.FormatPeer($"silo {Silo(2).Endpoint}", 12, null)], await silos.ListAsync(default));
+        Assert.Equal([new Engine.Ledgers.FormatPeer($"silo {Silo(2).Endpoint}", 12, null)], await silos.ListAsync(default));
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public class ShardPlacesTests
         var members = new Members(Silo(1), foreign);
         var silos = new LedgerSilos(members, new Manifests(members) { Foreign = foreign }, new Here(Silo(1)));
 
-        var refusal = new KeylessCalls(() => silos).FindRefusal(new Runtime.AccessControl(entropy: null, TimeProvider.System));
+        var refusal = new KeylessCalls(() => silos).FindRefusal(new Engine.Access.AccessControl(entropy: null, TimeProvider.System));
 
         Assert.Equal(isClosed ? true : null, refusal?.Contains("a silo without the ledger", StringComparison.Ordinal));
     }

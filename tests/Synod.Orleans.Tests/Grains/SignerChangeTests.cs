@@ -1,4 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

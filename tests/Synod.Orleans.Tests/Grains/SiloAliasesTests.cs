@@ -1,5 +1,5 @@
 using System.Net;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Client.Tests;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
 using Synod.Storage.Memory;
 
 namespace Synod.Grains.Tests;
@@ -14,7 +14,7 @@ public class SiloReadinessTests
     {
         var (clock, members) = (new ManualTimeProvider(), new Members());
         using var signer = new TestSigner();
-        var none = Runtime.StoreAcceptors.Fixed([]);
+        var none = Engine.Votes.StoreAcceptors.Fixed([]);
         var host = new HostPorts(none, new MemoryShardIndex(), signer, new SeededEntropy(1), clock, "test");
         var ports = new ClusterPorts(host) { Store = "test" };
         using var readiness = new SiloReadiness(new Host(), members, ports, NullLogger<SiloReadiness>.Instance);
@@ -23,7 +23,7 @@ public class SiloReadinessTests
 
         members.AreReadable = false;
         await clock.Waits.ReadAsync();
-        clock.Advance(4 * Runtime.Timeouts.Standstill);
+        clock.Advance(4 * Engine.Ports.Timeouts.Standstill);
         await clock.Waits.WaitToReadAsync();
         Assert.NotNull(readiness.Unavailable);
 

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Orleans.Tests;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 

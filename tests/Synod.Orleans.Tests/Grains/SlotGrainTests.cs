@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using Orleans.TestingHost;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Orleans.Tests;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Orleans.Tests;
 using Synod.Runtime;

@@ -1,5 +1,5 @@
 using System.Reflection;
-using Synod.Runtime;
+using Synod.Engine.Shards;
 
 namespace Synod.Grains.Tests;
 

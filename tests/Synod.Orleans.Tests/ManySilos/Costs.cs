@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using Synod.Engine.Shards;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

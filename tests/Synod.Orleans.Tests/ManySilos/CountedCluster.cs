@@ -4,9 +4,10 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Configuration;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
+using Synod.Engine.Shards;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

@@ -1,5 +1,6 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 using Synod.Storage.Tables;
 using Synod.Storage.Tables.Tests;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Hosts;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using Synod.Engine.Hosts;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 using Xunit.Abstractions;
 
 namespace Synod.Orleans.Tests;

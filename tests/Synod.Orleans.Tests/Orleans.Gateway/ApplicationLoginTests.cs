@@ -2,9 +2,9 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
+using Synod.Engine.Access;
 using Synod.Gateway;
 using Synod.Grains;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

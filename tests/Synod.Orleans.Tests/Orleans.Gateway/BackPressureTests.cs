@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Synod.Client;
 using Synod.Client.Tests;
+using Synod.Engine.Ports;
 using Synod.Grains;
 using Synod.Ledger;
 using Synod.Runtime;

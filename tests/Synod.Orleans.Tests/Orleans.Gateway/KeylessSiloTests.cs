@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 using Orleans.Configuration;
 using Orleans.Connections.Security;
 using Synod.Client;
+using Synod.Engine.Access;
 using Synod.Grains;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

@@ -226,7 +226,7 @@ public sealed class SubscriptionTests
         await Eventually.TrueAsync(() => CountArrived() == first + Batch);
         await Eventually.TrueAsync(() => !sleeps || SilosOf(cluster).All(silo =>
             silo.GetRequiredService<Subscription>().Status.IsResting
-            && silo.GetRequiredService<Runtime.SiloShards>().FindLed(new ShardKey(Shop, 0)) is null));
+            && silo.GetRequiredService<Engine.Hosts.SiloShards>().FindLed(new ShardKey(Shop, 0)) is null));
     }
 
     private int CountArrived() => _app.Calls.DistinctBy(call => call.Subject).Count();

@@ -5,9 +5,10 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Synod.Client;
 using Synod.Embedded;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
 using Synod.Gateway;
 using Synod.Grains;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

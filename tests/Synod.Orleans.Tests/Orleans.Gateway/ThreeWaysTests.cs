@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
+using Synod.Engine.Ledgers;
 using Synod.Grains;
 using Synod.Ledger;
 using Synod.Runtime;

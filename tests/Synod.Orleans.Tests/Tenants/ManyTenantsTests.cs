@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Synod.Client;
+using Synod.Engine.Hosts;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 using Xunit.Abstractions;
 using static Synod.Orleans.Tests.TenantCluster;
 

@@ -2,9 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
 using Synod.Client;
+using Synod.Engine.Hosts;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans.Tests;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.TestingHost;
 using Synod.Client;
 using Synod.Orleans.Tests;
-using KeyRefusedException = Synod.Runtime.KeyRefusedException;
+using KeyRefusedException = Synod.Engine.Access.KeyRefusedException;
 
 namespace Synod.Orleans.Testing.Tests;
 

@@ -9,11 +9,11 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class AnswerBugs
 {
-    private const string Leader = "Synod.Runtime.PaxosRole";
-    private const string Reads = "Synod.Runtime.ShardReads";
-    private const string Mailbox = "Synod.Runtime.Mailbox";
-    private const string Waiting = "Synod.Runtime.WaitingCommands";
-    private const string Set = "Synod.Runtime.AcceptorSet";
+    private const string Leader = "Synod.Engine.PaxosRole";
+    private const string Reads = "Synod.Engine.ShardReads";
+    private const string Mailbox = "Synod.Engine.Mailbox";
+    private const string Waiting = "Synod.Engine.WaitingCommands";
+    private const string Set = "Synod.Engine.AcceptorSet";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -194,7 +194,7 @@ internal static class AnswerBugs
             Harm = "A time counts as past by the leader's clock, and the next leader's, which is behind, puts a block into it.",
             Edits =
             [
-                new("Synod.Runtime.ShardIncarnation", "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
+                new("Synod.Engine.ShardIncarnation", "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
             ],
         },
         new()
@@ -218,7 +218,7 @@ internal static class AnswerBugs
             Checker = Deterministic,
             MaxSeeds = 10,
             Harm = "The pause after a failure does not come from the injected entropy, and no run with a failure can be repeated.",
-            Edits = [new("Synod.Runtime.ShardLife", "ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
+            Edits = [new("Synod.Engine.ShardLife", "ports.Entropy.Fill(random);", "Random.Shared.NextBytes(random);")],
         },
     ];
 }

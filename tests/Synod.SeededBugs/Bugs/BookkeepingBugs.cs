@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class BookkeepingBugs
 {
     private const string Decider = "Synod.Ledger.CommandDecider";
-    private const string Clock = "Synod.Runtime.ShardClock";
+    private const string Clock = "Synod.Engine.ShardClock";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -48,7 +48,7 @@ internal static class BookkeepingBugs
             Checker = VotesNeverGoBack,
             MaxSeeds = 500,
             Harm = "A change of metadata during its erasure copies the pairs into a version that the erasure does not know of.",
-            Edits = [new("Synod.Runtime.ShardIncarnation", "if (owner.Transaction is null)", "if (erased.Count > 0)")],
+            Edits = [new("Synod.Engine.ShardIncarnation", "if (owner.Transaction is null)", "if (erased.Count > 0)")],
         },
         new()
         {
@@ -96,7 +96,7 @@ internal static class BookkeepingBugs
             Checker = PastAddsUp,
             MaxSeeds = 1_000,
             Harm = "Of two transfers that one late posting takes from an account, the past gets the second only.",
-            Edits = [new("Synod.Runtime.CorrectedPast", "(debits + amount.Value, credits)", "(amount.Value, credits)")],
+            Edits = [new("Synod.Engine.CorrectedPast", "(debits + amount.Value, credits)", "(amount.Value, credits)")],
         },
         new()
         {
@@ -123,7 +123,7 @@ internal static class BookkeepingBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.PaxosRole",
+                    "Synod.Engine.PaxosRole",
                     "expiry.ToDateTimeOffset() - now.ToDateTimeOffset();",
                     "expiry.ToDateTimeOffset() - _ports.Time.GetUtcNow();"),
             ],

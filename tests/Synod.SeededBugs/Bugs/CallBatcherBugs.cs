@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Calls that share a message (docs/internals/orleans.md, "Call batching").</summary>
 internal static class CallBatcherBugs
 {
-    private const string CallBatcher = "Synod.Runtime.CallBatcher";
+    private const string CallBatcher = "Synod.Engine.CallBatcher";
     private const string Answer = "message[i].Answer.TrySetResult(answers[i]);";
 
     public static IReadOnlyList<SeededBug> All { get; } =

@@ -21,7 +21,7 @@ internal static class CardBugs
             new(Decider, "submit.IfRemaining is null && reservation.LastCapture is not null", "reservation.LastCapture == 0")),
         Of(
             "repeated-void-lets-a-second-bill-pass", "Two workers void one reservation, and each bills it in its atomic batch.",
-            new("Synod.Runtime.AtomicBatchRule", "repeated.Index < firstIndex", "repeated.Index > firstIndex")),
+            new("Synod.Engine.AtomicBatchRule", "repeated.Index < firstIndex", "repeated.Index > firstIndex")),
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) => new()

@@ -9,11 +9,11 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class ChainBugs
 {
-    private const string Chain = "Synod.Runtime.ShardChain";
-    private const string Known = "Synod.Runtime.EarlierTransactions";
-    private const string Trailing = "Synod.Runtime.TrailingIndex";
-    private const string Blocks = "Synod.Runtime.ChosenBlocks";
-    private const string Proposer = "Synod.Runtime.ShardProposer";
+    private const string Chain = "Synod.Engine.ShardChain";
+    private const string Known = "Synod.Engine.EarlierTransactions";
+    private const string Trailing = "Synod.Engine.TrailingIndex";
+    private const string Blocks = "Synod.Engine.ChosenBlocks";
+    private const string Proposer = "Synod.Engine.ShardProposer";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -75,7 +75,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.PaxosRole",
+                    "Synod.Engine.PaxosRole",
                     """
                     await ProposeAsync(pending, cancellationToken);
                     await _chain.CommitAsync(pending.Draft, pending.LookUp, cancellationToken);
@@ -123,7 +123,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.PaxosRole",
+                    "Synod.Engine.PaxosRole",
                     "_expectsNew = pending.LookUp is not null;",
                     "_expectsNew = true;"),
             ],

@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: a follower's copy of another service.</summary>
 internal static class CopyBugs
 {
-    private const string Chain = "Synod.Runtime.ReplicaChain";
+    private const string Chain = "Synod.Engine.ReplicaChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [

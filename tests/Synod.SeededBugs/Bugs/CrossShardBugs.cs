@@ -5,13 +5,13 @@ namespace Synod.SeededBugs;
 /// <summary>Transactions across shards: votes, decisions, holds, and queries about them (docs/internals/cross-shard.md).</summary>
 internal static class CrossShardBugs
 {
-    private const string Transaction = "Synod.Runtime.CrossShardTransaction";
-    private const string Resolver = "Synod.Runtime.HoldResolver";
-    private const string Keeper = "Synod.Runtime.HoldExpiry";
-    private const string Across = "Synod.Runtime.CrossShardLedger";
-    private const string LedgerShards = "Synod.Runtime.LedgerShards";
-    private const string Past = "Synod.Runtime.ReadPast";
-    private const string Shard = "Synod.Runtime.ShardIncarnation";
+    private const string Transaction = "Synod.Engine.CrossShardTransaction";
+    private const string Resolver = "Synod.Engine.HoldResolver";
+    private const string Keeper = "Synod.Engine.HoldExpiry";
+    private const string Across = "Synod.Engine.CrossShardLedger";
+    private const string LedgerShards = "Synod.Engine.LedgerShards";
+    private const string Past = "Synod.Engine.ReadPast";
+    private const string Shard = "Synod.Engine.ShardIncarnation";
     private const string CommandDecider = "Synod.Ledger.CommandDecider";
     private const string Legs = "Synod.Ledger.Legs";
     private const string Snapshot = "Synod.Ledger.SnapshotCodec";
@@ -130,7 +130,7 @@ internal static class CrossShardBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.CorrectedPast",
+                    "Synod.Engine.CorrectedPast",
                     "_corrections.Add(posted with { At = new(recordedAt, posted.At.Index), IsTakenBack = true });",
                     ""),
             ],
@@ -186,7 +186,7 @@ internal static class CrossShardBugs
             Checker = Linearizable,
             MaxSeeds = 1_000,
             Harm = "A strong read counts a marked leg as pending, although its home has posted or voided the transaction.",
-            Edits = [new("Synod.Runtime.ListReservationChanges", "AffectsRead: changed.Any(IsRead)", "AffectsRead: false")],
+            Edits = [new("Synod.Engine.ListReservationChanges", "AffectsRead: changed.Any(IsRead)", "AffectsRead: false")],
         },
         new()
         {

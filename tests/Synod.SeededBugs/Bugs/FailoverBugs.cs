@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: the rule that demotes silos.</summary>
 internal static class FailoverBugs
 {
-    private const string Rule = "Synod.Runtime.FailoverRule";
+    private const string Rule = "Synod.Engine.FailoverRule";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -17,7 +17,7 @@ internal static class FailoverBugs
             new(Rule, "else if (ReachesHalf)", "else if (ReachesHalf || _peers.Count > 0)")),
         Bug(
             "tied-lists-stay", FailsOver, "Each end of a cut link keeps the list that demotes the other.",
-            new("Synod.Runtime.Demotions", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
+            new("Synod.Engine.Demotions", "string.CompareOrdinal(Addresses, other.Addresses) > 0", "Addresses is null")),
         Bug(
             "silence-by-the-clock", DemotesFew, "A silo that stood still takes its own pause for the silence of another.",
             new(Rule, "peer.Missed += 1;", "peer.Missed += Math.Max(1, (int)gap);")),

@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: followers, and leaders that continue from a follower's state.</summary>
 internal static class FollowerBugs
 {
-    private const string Follower = "Synod.Runtime.ShardStandby";
-    private const string Shard = "Synod.Runtime.ShardIncarnation";
-    private const string Chain = "Synod.Runtime.ShardChain";
+    private const string Follower = "Synod.Engine.ShardStandby";
+    private const string Shard = "Synod.Engine.ShardIncarnation";
+    private const string Chain = "Synod.Engine.ShardChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -20,7 +20,7 @@ internal static class FollowerBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.VoteReader",
+                    "Synod.Engine.VoteReader",
                     """
                     public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
                         throw new InvalidOperationException($"The votes of {shard} are open for reading only.");
@@ -82,7 +82,7 @@ internal static class FollowerBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.EarlierTransactions",
+                    "Synod.Engine.EarlierTransactions",
                     "var places = await index.FindTransactionsAsync(shard, ids, cancellationToken);",
                     "var places = await index.FindTransactionsAsync(shard with { Number = 0 }, ids, cancellationToken);"),
             ],

@@ -3,7 +3,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: the key log.</summary>
 internal static class KeyBugs
 {
-    private const string Log = "Synod.Runtime.KeyLog";
+    private const string Log = "Synod.Engine.KeyLog";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -16,7 +16,7 @@ internal static class KeyBugs
             new(Log, "texts.ReplaceAsync(text,", "texts.ReplaceAsync(await texts.ReadAsync(cancellationToken),")),
         Of(
             "old-keys-count-forever", "A process that cannot read the key log goes on with the keys that it has.",
-            new("Synod.Runtime.AccessControl", "> Timeouts.KeyLog", "> TimeSpan.MaxValue")),
+            new("Synod.Engine.AccessControl", "> Timeouts.KeyLog", "> TimeSpan.MaxValue")),
     ];
 
     private static SeededBug Of(string name, string harm, SourceEdit edit) =>

@@ -10,9 +10,9 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class LeadershipBugs
 {
-    private const string Proposer = "Synod.Runtime.ShardProposer";
+    private const string Proposer = "Synod.Engine.ShardProposer";
 
-    private const string Lineage = "Synod.Runtime.ShardLineage";
+    private const string Lineage = "Synod.Engine.ShardLineage";
     private const string DrawnAtTheStart = "_firstProposer = ProposerIds.Draw(ports.Entropy);";
 
     private const string Complete = """
@@ -59,7 +59,7 @@ internal static class LeadershipBugs
             Checker = Deterministic,
             MaxSeeds = 1,
             Harm = "An incarnation's id does not come from the injected entropy, and no run can be repeated.",
-            Edits = [new("Synod.Runtime.ProposerIds", "entropy.Fill(bytes);", "Random.Shared.NextBytes(bytes);")],
+            Edits = [new("Synod.Engine.ProposerIds", "entropy.Fill(bytes);", "Random.Shared.NextBytes(bytes);")],
         },
         new()
         {

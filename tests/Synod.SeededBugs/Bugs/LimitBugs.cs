@@ -13,7 +13,7 @@ internal static class LimitBugs
             new("Synod.Ledger.BlockOverlay", "entry.Id, IsPastOverdraft(entry))", "entry.Id, true)")),
         Of(
             "freeze-stays-on-its-shard", "A frozen account's scheduled payment leaves, because another shard decides it.",
-            new("Synod.Runtime.LedgerShards", "change.Status is null ||", "change.Revision is not null ||")) with
+            new("Synod.Engine.LedgerShards", "change.Status is null ||", "change.Revision is not null ||")) with
         {
             Checker = Checkers.RulesHold,
         },

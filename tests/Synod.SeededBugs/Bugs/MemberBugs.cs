@@ -6,8 +6,8 @@ namespace Synod.SeededBugs;
 internal static class MemberBugs
 {
     private const string Rules = "Synod.Consensus.ListEnd";
-    private const string Change = "Synod.Runtime.ListChange";
-    private const string Seat = "Synod.Runtime.MemberSeat";
+    private const string Change = "Synod.Engine.ListChange";
+    private const string Seat = "Synod.Engine.MemberSeat";
 
     private static readonly SourceEdit StaysInSlot =
         new(Change, "return Rules.IsOpen ? given", "return (Rules with { IsStopped = false }).IsOpen ? given");
@@ -23,7 +23,7 @@ internal static class MemberBugs
             [
                 StaysInSlot,
                 new(
-                    "Synod.Runtime.MemberContext", "var bytes = MemberCodec.Encode(message);",
+                    "Synod.Engine.MemberContext", "var bytes = MemberCodec.Encode(message);",
                     "if (message is MemberMessage.Cast && Journal.Read(\"stopped\").AsSpan().SequenceEqual(List.Hash.ToArray())) return;"
                     + "var bytes = MemberCodec.Encode(message);"),
             ]),

@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>A shard that runs out of memory (docs/internals/out-of-memory.md).</summary>
 internal static class MemoryBugs
 {
-    private const string Chain = "Synod.Runtime.ShardChain";
+    private const string Chain = "Synod.Engine.ShardChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -15,7 +15,7 @@ internal static class MemoryBugs
             new(Chain, "_outline = dropped.Observe(state => state.Height > 0 ? state : null);", "_state = dropped._state;")),
         Of(
             "index-kept-after-a-full-heap", Progress, "A shard's index stays open with half of a block, and the shard never returns.",
-            new SourceEdit("Synod.Runtime.IndexHolders", "await index.CloseAsync(shard, CancellationToken.None);", "await Task.Yield();")),
+            new SourceEdit("Synod.Engine.IndexHolders", "await index.CloseAsync(shard, CancellationToken.None);", "await Task.Yield();")),
     ];
 
     private static SeededBug Of(string name, string checker, string harm, params SourceEdit[] edits) =>

@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: machines, their replicated values, and the gaps that an absent machine has in its votes.</summary>
 internal static class NodeBugs
 {
-    private const string Text = "Synod.Runtime.ReplicatedValue";
-    private const string Node = "Synod.Runtime.ClusterNode";
-    private const string Start = "Synod.Runtime.FirstStart";
+    private const string Text = "Synod.Engine.ReplicatedValue";
+    private const string Node = "Synod.Engine.ClusterNode";
+    private const string Start = "Synod.Engine.FirstStart";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -33,7 +33,7 @@ internal static class NodeBugs
         OfMachines(
             "mended-from-one-other", VotesNeverGoBack, "A damaged record is mended from one other acceptor instead of a majority.",
             new(
-                "Synod.Runtime.SlotRepair",
+                "Synod.Engine.SlotRepair",
                 "var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);",
                 """
                 var states = await ValueSlots.StatesAsync(others, slot, cancellationToken);
@@ -44,7 +44,7 @@ internal static class NodeBugs
                 """)),
         OfMachines(
             "missed-votes-stay-missing", Progress, "A machine that comes back notices gaps only below its own votes.",
-            new("Synod.Runtime.ClusterNode", "gaps.Heard(shard, mark);", "")),
+            new("Synod.Engine.ClusterNode", "gaps.Heard(shard, mark);", "")),
         new()
         {
             Name = "named-block-without-its-hash",
@@ -54,7 +54,7 @@ internal static class NodeBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.NamedBlock",
+                    "Synod.Engine.NamedBlock",
                     ".Where(vote => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == named).MaxBy(vote => vote.Ballot);",
                     ".FirstOrDefault();"),
             ],
@@ -68,7 +68,7 @@ internal static class NodeBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.ShardChain",
+                    "Synod.Engine.ShardChain",
                     "return HighestOf(open ?? []);",
                     """
                     await TryApplyAsync(open?.Select(s => s?.Vote).MaxBy(vote => vote?.Ballot), null, null);

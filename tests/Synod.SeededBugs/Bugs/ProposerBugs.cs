@@ -12,7 +12,7 @@ internal static class ProposerBugs
 {
     private const string Proposer = "Synod.Consensus.SlotProposer";
     private const string Quorum = "Synod.Consensus.Quorum";
-    private const string Set = "Synod.Runtime.AcceptorSet";
+    private const string Set = "Synod.Engine.AcceptorSet";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [

@@ -5,13 +5,13 @@ namespace Synod.SeededBugs;
 /// <summary>The register of ids (docs/internals/cross-shard.md), and commands that are sent twice (docs/internals/orleans.md).</summary>
 internal static class RegisterBugs
 {
-    private const string Register = "Synod.Runtime.IdRegister";
-    private const string Claims = "Synod.Runtime.TermClaims";
-    private const string Claimed = "Synod.Runtime.ClaimedIds";
-    private const string Router = "Synod.Runtime.TransactionRouter";
-    private const string Sender = "Synod.Runtime.CommandSender";
-    private const string Shard = "Synod.Runtime.ShardIncarnation";
-    private const string Waiting = "Synod.Runtime.WaitingCommands";
+    private const string Register = "Synod.Engine.IdRegister";
+    private const string Claims = "Synod.Engine.TermClaims";
+    private const string Claimed = "Synod.Engine.ClaimedIds";
+    private const string Router = "Synod.Engine.TransactionRouter";
+    private const string Sender = "Synod.Engine.CommandSender";
+    private const string Shard = "Synod.Engine.ShardIncarnation";
+    private const string Waiting = "Synod.Engine.WaitingCommands";
     private const string LostCopy = "if (lost is null || ";
 
     public static IReadOnlyList<SeededBug> All { get; } =

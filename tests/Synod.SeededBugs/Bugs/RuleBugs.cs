@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Atomic batches, previews, totals, bounds, dates to post at, the chart, and closed balances.</summary>
 internal static class RuleBugs
 {
-    private const string Proof = "Synod.Runtime.ProveClosedBalance";
+    private const string Proof = "Synod.Engine.ProveClosedBalance";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -15,7 +15,7 @@ internal static class RuleBugs
             Checker = RulesHold,
             MaxSeeds = 500,
             Harm = "An atomic batch is refused at its second item, and the first stays in the block.",
-            Edits = [new("Synod.Runtime.PendingBlock", "target != draft || draft.EntryCount == entries", "true")],
+            Edits = [new("Synod.Engine.PendingBlock", "target != draft || draft.EntryCount == entries", "true")],
         },
         new()
         {
@@ -23,7 +23,7 @@ internal static class RuleBugs
             Checker = RulesHold,
             MaxSeeds = 500,
             Harm = "The items of an atomic batch go into several blocks.",
-            Edits = [new("Synod.Runtime.WaitingCommands", "validity.IsIndivisible ? Count - _taken : ", "")],
+            Edits = [new("Synod.Engine.WaitingCommands", "validity.IsIndivisible ? Count - _taken : ", "")],
         },
         new()
         {
@@ -33,7 +33,7 @@ internal static class RuleBugs
             Harm = "A preview that is sent to another silo takes effect.",
             Edits =
             [
-                new("Synod.Runtime.CommandSender", "NotAfter = copy.NotAfter }", "NotAfter = copy.NotAfter, IsPreview = false }"),
+                new("Synod.Engine.CommandSender", "NotAfter = copy.NotAfter }", "NotAfter = copy.NotAfter, IsPreview = false }"),
             ],
         },
         new()
@@ -45,7 +45,7 @@ internal static class RuleBugs
             Edits =
             [
                 new(
-                    "Synod.Runtime.ClaimedIds",
+                    "Synod.Engine.ClaimedIds",
                     "areDone = false;",
                     "areDone = false; if (results[command] is CommandResult.Previewed { Accounts: [{ Shard: var home }, ..] })"
                     + " heights[home] = claim.Heights[home] + 1;"),
@@ -119,7 +119,7 @@ internal static class RuleBugs
             Checker = RulesHold,
             MaxSeeds = 500,
             Harm = "The other shards keep the chart that they had.",
-            Edits = [new("Synod.Runtime.ChangeChart", "Skip(1).Select(SetAsync)", "Take(1).Select(SetAsync)")],
+            Edits = [new("Synod.Engine.ChangeChart", "Skip(1).Select(SetAsync)", "Take(1).Select(SetAsync)")],
         },
         new()
         {

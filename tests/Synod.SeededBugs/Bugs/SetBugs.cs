@@ -3,8 +3,8 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: changes of the acceptors.</summary>
 internal static class SetBugs
 {
-    private const string Sets = "Synod.Runtime.ShardAcceptors";
-    private const string Change = "Synod.Runtime.AcceptorChange";
+    private const string Sets = "Synod.Engine.ShardAcceptors";
+    private const string Change = "Synod.Engine.AcceptorChange";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -19,7 +19,7 @@ internal static class SetBugs
         OfSets(
             "new-set-decides-its-change", "The new set decides the block that names it.",
             new(
-                "Synod.Runtime.ShardProposer", "await RunAsync(slot, request, cancellationToken, isOwnBlock: true);",
+                "Synod.Engine.ShardProposer", "await RunAsync(slot, request, cancellationToken, isOwnBlock: true);",
                 """
                 if (BlockCodec.FindChangeOfAcceptors(value) is { } change && acceptors.Of(change.Set.Number).Count == _set!.Count)
                 {
@@ -43,7 +43,7 @@ internal static class SetBugs
     private static SeededBug SettledIf(string name, string harm, string rule) => OfSets(
         name, harm,
         new(
-            "Synod.Runtime.SlotSettler", "var slot = new Slot(first + (ulong)i);",
+            "Synod.Engine.SlotSettler", "var slot = new Slot(first + (ulong)i);",
             $$"""
             var slot = new Slot(first + (ulong)i);
             var each = await Task.WhenAll(_old.Select(n => store.Open(n, chain)!.ReadAsync(slot, 1, cancellationToken).AsTask()));

@@ -3,14 +3,14 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: silos that do not heal.</summary>
 internal static class SiloBugs
 {
-    private const string Shards = "Synod.Runtime.SiloShards";
+    private const string Shards = "Synod.Engine.SiloShards";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
         Of(
             "new-leader-skips-the-repair", Checkers.VotesReturn, "A new leader takes the votes of its predecessors for whole.",
             new(
-                "Synod.Runtime.GapRepair", "chain.See(status.Height);",
+                "Synod.Engine.GapRepair", "chain.See(status.Height);",
                 """
                 foreach (var place in isKnown ? [] : store.Plan.Acceptors)
                 {
@@ -27,13 +27,13 @@ internal static class SiloBugs
             new(Shards, "ConfirmAfterMove();", "")),
         Of(
             "cut-off-silo-keeps-its-keys", Checkers.KeysHold, "Without the key log, a silo that cannot read the keys takes revoked ones.",
-            new("Synod.Runtime.AccessControl", "AreKeysOld => AreKeysOnMajority &&", "AreKeysOld => _usesLog &&")),
+            new("Synod.Engine.AccessControl", "AreKeysOld => AreKeysOnMajority &&", "AreKeysOld => _usesLog &&")),
         Of(
             "standbys-never-end", Checkers.ShardsArePlaced, "A silo goes on following shards that have moved away, or sleep.",
             new(Shards, "key => !held.Contains(key)", "key => held.Count == 0")),
         Of(
             "standby-warns-at-each-read", Checkers.TroubleIsShown, "An outage fills the log.",
-            new("Synod.Runtime.ShardStandby", "_trouble is null || isDamage != _awaitsRepair", "!_awaitsRepair")),
+            new("Synod.Engine.ShardStandby", "_trouble is null || isDamage != _awaitsRepair", "!_awaitsRepair")),
     ];
 
     private static SeededBug Of(string name, string checker, string harm, SourceEdit edit) =>

@@ -3,10 +3,10 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: ledgers that sleep.</summary>
 internal static class SleepBugs
 {
-    private const string Proposer = "Synod.Runtime.ShardProposer";
-    private const string Alarms = "Synod.Runtime.StoreAlarms";
-    private const string Leader = "Synod.Runtime.ShardAlarm.FallAsleepAsync";
-    private const string Service = "Synod.Runtime.LedgerService";
+    private const string Proposer = "Synod.Engine.ShardProposer";
+    private const string Alarms = "Synod.Engine.StoreAlarms";
+    private const string Leader = "Synod.Engine.ShardAlarm.FallAsleepAsync";
+    private const string Service = "Synod.Engine.LedgerService";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -25,14 +25,14 @@ internal static class SleepBugs
         Of(
             "accepts-before-the-alarm", Checkers.AlarmsCover, "A leader makes blocks while only one acceptor has its alarm.",
             new SourceEdit(
-                "Synod.Runtime.StoreAlarms.SetAsync", "WriteAsync([[.. set.Numbers]],", "WriteAsync([[set.Numbers[0]]],")),
+                "Synod.Engine.StoreAlarms.SetAsync", "WriteAsync([[.. set.Numbers]],", "WriteAsync([[set.Numbers[0]]],")),
         Of(
             "higher-alarms-deleted", Checkers.AlarmsCover, "A deposed leader deletes the alarm of its successor.",
             new SourceEdit(Alarms, "other.IsBelow(alarm)", "other.IsBelow(alarm) || alarm.IsBelow(other)")),
         Of(
             "asleep-with-a-block-in-doubt", Checkers.AlarmsCover, "A drain that ends after a failure takes the alarm back.",
             new SourceEdit(
-                "Synod.Runtime.PaxosRole", "_life.EndDrained();",
+                "Synod.Engine.PaxosRole", "_life.EndDrained();",
                 """
                 try
                 {
@@ -46,7 +46,7 @@ internal static class SleepBugs
                 """)),
         Of(
             "alarm-left-in-the-old-set", Checkers.AlarmsCover, "A leader goes on with new acceptors that lack its alarm.",
-            new SourceEdit("Synod.Runtime.ShardAlarm", "await alarms.SetAsync(_own!, newest, cancellationToken);", "await Task.Yield();")),
+            new SourceEdit("Synod.Engine.ShardAlarm", "await alarms.SetAsync(_own!, newest, cancellationToken);", "await Task.Yield();")),
         Of(
             "alarm-deleted-beside-its-timer", Checkers.AlarmsCover, "A leader deletes its alarm while it writes the timer.",
             new SourceEdit(
@@ -77,27 +77,27 @@ internal static class SleepBugs
         Of(
             "poll-deletes-the-timer", Checkers.AlarmsCover, "The poll deletes a timer after a visit that a deposed leader has answered.",
             new SourceEdit(
-                "Synod.Runtime.SleepKeeper.FinishVisitAsync", "await shard.DeleteTimersAsync(due, stop);",
+                "Synod.Engine.SleepKeeper.FinishVisitAsync", "await shard.DeleteTimersAsync(due, stop);",
                 "await _watch.Rows.DropTimersAsync(new TimeKey(due, shard.Key.Ledger), stop);")),
         Of(
             "change-row-not-awaited", Checkers.BackupsAreWhole, "A leader gives up its alarm although its change row may be lost.",
             new SourceEdit(Leader, "await AddChangeAsync(", "_ = AddChangeAsync(")),
         Of(
             "changes-without-overlap", Checkers.BackupsAreWhole, "A backup takes the leaders' clocks to be its own.",
-            new SourceEdit("Synod.Runtime.ChangedLedgers", "since.ToDateTimeOffset() - overlap", "since.ToDateTimeOffset()")),
+            new SourceEdit("Synod.Engine.ChangedLedgers", "since.ToDateTimeOffset() - overlap", "since.ToDateTimeOffset()")),
         Of(
             "no-weekly-full-read", Checkers.BackupsAreWhole, "A block that a wrong clock has hidden is never backed up.",
-            new SourceEdit("Synod.Runtime.BackupScope", "&& (now - last.FullRead).Duration() < FullReadPeriod", "")),
+            new SourceEdit("Synod.Engine.BackupScope", "&& (now - last.FullRead).Duration() < FullReadPeriod", "")),
         Of(
             "one-acceptor-polled", Checkers.SleepersWake, "The poll reads one acceptor, which may lack an alarm.",
             new SourceEdit(Alarms, "AlarmsOf, SetsInUse, [], read,", "AlarmsOf, [[SetsInUse[^1][0]]], [], read,")),
         Of(
             "restore-skips-the-sweep", Checkers.SleepersWake, "A store without alarms counts as swept.",
             new SourceEdit(
-                "Synod.Runtime.LedgerSweep", "known?.IsOf(signer) == true ? known : fresh", "known ?? fresh with { IsDone = true }")),
+                "Synod.Engine.LedgerSweep", "known?.IsOf(signer) == true ? known : fresh", "known ?? fresh with { IsDone = true }")),
         Of(
             "asleep-with-an-unsent-event", Checkers.SleepersWake, "A ledger falls asleep before its webhook has got an event.",
-            new SourceEdit("Synod.Runtime.Webhooks", "|| await HasEventAsync(shard, state, cancellationToken)", "")),
+            new SourceEdit("Synod.Engine.Webhooks", "|| await HasEventAsync(shard, state, cancellationToken)", "")),
         Of(
             "woken-after-the-tombstone", Checkers.DeletionIsFinal, "A call opens a ledger that has a tombstone.",
             new($"{Service}.ThrowIfDeleted", "_deleted.ContainsKey(ledger)", "_deleted.Count < 0"),
@@ -107,7 +107,7 @@ internal static class SleepBugs
             new SourceEdit(Service, "(FindForDelivery(name) ?? FindOpen(name))", "FindOpen(name)")),
         Of(
             "sleep-round-throws-once", Checkers.NoCrash, "One poll of the alarms dereferences null, and the next one succeeds.",
-            new SourceEdit("Synod.Runtime.SleepKeeper", "_host.ForgetUnused();", "(_watch.Polls == 3 ? null : _host)!.ForgetUnused();")),
+            new SourceEdit("Synod.Engine.SleepKeeper", "_host.ForgetUnused();", "(_watch.Polls == 3 ? null : _host)!.ForgetUnused();")),
     ];
 
     private static SeededBug Of(string name, string checker, string harm, params SourceEdit[] edits) => new()

@@ -10,9 +10,9 @@ namespace Synod.SeededBugs;
 /// </remarks>
 internal static class StoredAcceptorBugs
 {
-    private const string Acceptor = "Synod.Runtime.StoredAcceptor";
-    private const string Proposer = "Synod.Runtime.ShardProposer";
-    private const string Leader = "Synod.Runtime.PaxosRole";
+    private const string Acceptor = "Synod.Engine.StoredAcceptor";
+    private const string Proposer = "Synod.Engine.ShardProposer";
+    private const string Leader = "Synod.Engine.PaxosRole";
 
     private const string WriteAndAnswer = """
         var write = await store.WriteAsync(shard, request.Slot, step.State, known.Version, cancellationToken);

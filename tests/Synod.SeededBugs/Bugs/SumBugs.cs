@@ -5,9 +5,9 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Runtime: sums of one instant over several shards.</summary>
 internal static class SumBugs
 {
-    private const string Reader = "Synod.Runtime.SumAccounts";
-    private const string AccountSums = "Synod.Runtime.AccountSums";
-    private const string Pauses = "Synod.Runtime.ShardPauses";
+    private const string Reader = "Synod.Engine.SumAccounts";
+    private const string AccountSums = "Synod.Engine.AccountSums";
+    private const string Pauses = "Synod.Engine.ShardPauses";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [

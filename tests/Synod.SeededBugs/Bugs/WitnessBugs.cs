@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class WitnessBugs
 {
     private const string Policy = "Synod.Proofs.WitnessPolicy";
-    private const string Follower = "Synod.Runtime.FollowerWitness";
+    private const string Follower = "Synod.Engine.FollowerWitness";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
@@ -23,7 +23,7 @@ internal static class WitnessBugs
             new(Follower, "refusal ?? isCopied switch", "refusal ?? (bool?)(isCopied ?? true) switch")),
         OfWitnesses(
             "service-keeps-a-wrong-cosignature", ReceiptsVerify, "One lying witness spoils every receipt.",
-            new("Synod.Runtime.WitnessLink", " && witness.Verify(text, line) is not null", "")),
+            new("Synod.Engine.WitnessLink", " && witness.Verify(text, line) is not null", "")),
     ];
 
     private static SeededBug OfWitnesses(string name, string checker, string harm, SourceEdit edit) =>

@@ -49,7 +49,7 @@ public sealed class ApplicationTests : IDisposable
         var cash = new OpenAccount(AccountId.Parse("cash"), Asset.Parse("USD/2"));
         await client.OpenAccountAsync(Shop, cash);
 
-        var ledgers = services.GetRequiredService<Runtime.ILedgerService>();
+        var ledgers = services.GetRequiredService<Engine.Hosts.ILedgerService>();
         await Eventually.ReadAsync(() => ledgers.StatusAsync(default).AsTask(), status => status.Sleep is { Awake: 1, Asleep: 1 });
 
         Assert.False((await client.OpenAccountAsync(Shop, cash)).IsNew);
@@ -67,7 +67,7 @@ public sealed class ApplicationTests : IDisposable
 
         Assert.Equal((409, "upgrade-incomplete"), (raise.Status, raise.Problem.Code));
         Assert.Contains("--max-format 11 (MaxFormat", raise.Message, StringComparison.Ordinal);
-        Assert.Equal(11, (await services.GetRequiredService<Runtime.ILedgerService>().StatusAsync(default)).Format);
+        Assert.Equal(11, (await services.GetRequiredService<Engine.Hosts.ILedgerService>().StatusAsync(default)).Format);
     }
 
     [Fact]

@@ -2,6 +2,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Gateway;
 using Synod.Hosting;
 using Synod.Ledger;

@@ -1,9 +1,9 @@
 using Synod.Client;
 using Synod.Client.Tests;
+using Synod.Engine.Hosts;
 using Synod.Gateway;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Embedded.Tests;
 

@@ -1,8 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Index;
-using Synod.Runtime;
 using Synod.Simulation;
 using Synod.Storage.Memory;
 using Synod.Storage.Sqlite;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;

@@ -1,4 +1,5 @@
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

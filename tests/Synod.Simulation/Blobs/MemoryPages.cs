@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 using Synod.Index;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

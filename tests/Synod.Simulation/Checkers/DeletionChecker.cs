@@ -1,5 +1,6 @@
 using System.Numerics;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

@@ -1,4 +1,6 @@
 using System.Text;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

@@ -1,4 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Consortium;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 using Synod.Runtime;
 

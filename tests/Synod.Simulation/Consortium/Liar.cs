@@ -1,8 +1,8 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Consortium;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

@@ -1,7 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Consortium;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

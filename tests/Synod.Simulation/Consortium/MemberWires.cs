@@ -1,5 +1,6 @@
+using Synod.Engine.Consortium;
+using Synod.Engine.Ports;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

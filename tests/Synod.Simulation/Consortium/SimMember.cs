@@ -1,3 +1,8 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;

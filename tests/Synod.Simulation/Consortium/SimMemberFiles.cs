@@ -1,6 +1,7 @@
+using Synod.Engine.Consortium;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

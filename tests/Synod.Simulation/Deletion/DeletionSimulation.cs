@@ -1,4 +1,6 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;

@@ -1,4 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;

@@ -1,3 +1,7 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

@@ -1,8 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Simulation;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
 namespace Synod.Simulation;
 

@@ -1,4 +1,6 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 

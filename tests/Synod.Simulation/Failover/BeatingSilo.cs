@@ -1,4 +1,4 @@
-using Synod.Runtime;
+using Synod.Engine.Shards;
 
 namespace Synod.Simulation;
 

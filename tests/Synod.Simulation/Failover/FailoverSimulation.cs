@@ -1,4 +1,5 @@
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
 namespace Synod.Simulation;
 

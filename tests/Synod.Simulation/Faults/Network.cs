@@ -1,3 +1,5 @@
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Runtime;
 
 namespace Synod.Simulation;

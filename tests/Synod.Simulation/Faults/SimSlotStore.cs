@@ -1,6 +1,6 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Simulation;

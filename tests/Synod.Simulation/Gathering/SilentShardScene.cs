@@ -1,3 +1,5 @@
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 

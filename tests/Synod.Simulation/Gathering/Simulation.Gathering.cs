@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Simulation;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Access;
+using Synod.Engine.Votes;
 
 namespace Synod.Simulation;
 

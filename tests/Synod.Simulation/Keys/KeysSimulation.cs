@@ -1,4 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Runtime;
 
 namespace Synod.Simulation;

@@ -1,4 +1,5 @@
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
 namespace Synod.Simulation;
 

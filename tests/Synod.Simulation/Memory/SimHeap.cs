@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

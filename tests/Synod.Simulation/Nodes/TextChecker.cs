@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 using System.Text;
 using System.Text.Json;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
 namespace Synod.Simulation;
 

@@ -1,5 +1,8 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

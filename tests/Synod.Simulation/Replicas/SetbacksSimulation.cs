@@ -1,3 +1,6 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

@@ -1,4 +1,7 @@
 using System.Text;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -4,7 +4,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Simulation;
 

@@ -1,3 +1,8 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

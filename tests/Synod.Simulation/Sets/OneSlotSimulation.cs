@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

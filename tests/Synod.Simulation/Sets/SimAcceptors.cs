@@ -1,5 +1,6 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

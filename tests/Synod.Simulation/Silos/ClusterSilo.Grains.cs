@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -1,4 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Memory;

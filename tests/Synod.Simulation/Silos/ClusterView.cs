@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Hosts;
+using Synod.Engine.Shards;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

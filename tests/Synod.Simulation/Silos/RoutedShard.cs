@@ -1,3 +1,5 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 

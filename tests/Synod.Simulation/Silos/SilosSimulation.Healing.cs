@@ -1,4 +1,6 @@
 using Synod.Consensus;
+using Synod.Engine.Access;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Simulation.AlarmChecker;

@@ -1,5 +1,5 @@
+using Synod.Engine.Hosts;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Simulation;

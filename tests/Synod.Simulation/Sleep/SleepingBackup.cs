@@ -1,6 +1,6 @@
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

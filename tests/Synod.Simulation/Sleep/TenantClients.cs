@@ -1,3 +1,5 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text;
+using Synod.Engine.Ports;
+using Synod.Engine.Replicas;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Simulation;

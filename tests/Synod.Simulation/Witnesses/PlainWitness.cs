@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Proofs;
-using Synod.Runtime;
 
 namespace Synod.Simulation;
 

@@ -1,4 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

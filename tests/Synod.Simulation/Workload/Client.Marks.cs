@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 

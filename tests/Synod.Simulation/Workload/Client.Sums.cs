@@ -1,3 +1,4 @@
+using Synod.Engine.Ledgers;
 using Synod.Histories;
 using Synod.Ledger;
 using Synod.Runtime;

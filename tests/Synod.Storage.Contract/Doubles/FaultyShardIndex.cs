@@ -1,3 +1,4 @@
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Storage.Memory;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Hosting.Tests;
 

@@ -1,6 +1,6 @@
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Index.Tests;
 

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Sqlite;
 
 namespace Synod.Silo.Tests;

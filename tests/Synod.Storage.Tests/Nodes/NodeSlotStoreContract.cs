@@ -2,9 +2,10 @@ using System.Net;
 using System.Text;
 using Microsoft.Data.Sqlite;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 using Synod.Storage.Sqlite;
 

@@ -1,5 +1,8 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Access;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

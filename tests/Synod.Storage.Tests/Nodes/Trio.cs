@@ -1,7 +1,7 @@
 using System.Net;
 using System.Threading.Channels;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 
 namespace Synod.Silo.Tests;
 

@@ -9,8 +9,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Hosting;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 using Synod.Storage.Sqlite;
 

@@ -1,5 +1,5 @@
+using Synod.Engine.Ports;
 using Synod.Index;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 using static Synod.Storage.Sqlite.Tests.GrowingIndex;
 

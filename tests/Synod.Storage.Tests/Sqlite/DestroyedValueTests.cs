@@ -1,6 +1,6 @@
 using System.Text;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

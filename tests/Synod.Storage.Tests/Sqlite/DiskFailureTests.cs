@@ -1,8 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Proofs;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using Microsoft.Data.Sqlite;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -1,7 +1,7 @@
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
-using VoteCommit = Synod.Storage.Sqlite.GroupCommit<Synod.Storage.Sqlite.SlotChange, Synod.Runtime.SlotWrite>;
+using VoteCommit = Synod.Storage.Sqlite.GroupCommit<Synod.Storage.Sqlite.SlotChange, Synod.Engine.Ports.SlotWrite>;
 
 namespace Synod.Storage.Sqlite.Tests;
 

@@ -1,6 +1,6 @@
+using Synod.Engine.Ports;
 using Synod.Index;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -1,5 +1,5 @@
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Sqlite.Tests;

@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
 using Synod.Embedded;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Gateway;
 using Synod.Import;
 using Synod.Runtime;

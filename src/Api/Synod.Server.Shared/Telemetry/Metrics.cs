@@ -2,8 +2,9 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

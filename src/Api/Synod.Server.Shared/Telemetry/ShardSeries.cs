@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Server.Shared;
 

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Hosting;
 using OpenTelemetry;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
+using Synod.Engine.Ports;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Server.Shared;
 

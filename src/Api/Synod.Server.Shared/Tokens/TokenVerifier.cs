@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using Synod.Engine.Ports;
 using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Runtime;

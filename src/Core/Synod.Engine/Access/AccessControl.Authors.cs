@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <content>The author ids of callers without a key: the subjects of tokens, and the users of an application.</content>
 public sealed partial class AccessControl

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Access;
 
 /// <content>Creating, revoking, erasing and importing API keys. Each change is attributed to <see cref="Authorship.Current"/>.</content>
 public sealed partial class AccessControl

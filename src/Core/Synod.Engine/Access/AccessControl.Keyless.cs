@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Access;
 
 /// <summary>The callers that a service admits until it has its first API key. They may do everything but change the keys.</summary>
 public enum KeylessCallers

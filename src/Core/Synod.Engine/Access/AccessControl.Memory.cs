@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Access;
 
 /// <content>
 /// Counts the memory that the API keys use in the process's <see cref="StateMemory"/>, as part of the state of the ledger directory.

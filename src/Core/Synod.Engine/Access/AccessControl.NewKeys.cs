@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Access;
 
 /// <content>
 /// Reloads the keys when a caller sends an unknown one, which another process may just have created. All waiting callers share a reload.

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <content>The keys that a read replica sends to its sources. They may read the replica too, and are never stored.</content>
 public sealed partial class AccessControl

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <content>
 /// The rules for importing the API keys of another store. A recorded revocation always wins, whatever the order of imports.

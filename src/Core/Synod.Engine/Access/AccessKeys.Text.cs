@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <content>
 /// The key document: one JSON text that holds all API keys until they move to the key log. After the move it is a <i>marker</i>, which only

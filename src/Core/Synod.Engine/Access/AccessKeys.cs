@@ -2,8 +2,9 @@ using System.Buffers.Text;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// The API keys of a service. Once a service has had a key, it requires one from every caller, even if all keys are revoked.

@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// Passes the requirement of an API key on to a store that has no keys yet: a restored store, or a read replica. The lock is a key document

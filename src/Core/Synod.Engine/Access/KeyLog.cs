@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// The key log: every change of a store's API keys, as a chain of slots on the acceptors (docs/reference/formats.md, "Key log"). It

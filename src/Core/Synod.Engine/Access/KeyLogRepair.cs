@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// Finds and repairs damaged and lost records of the key log, the chain that records each change of an API key (docs/operate/repair.md).

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// Signs and verifies the token by which a caller proves to a read replica that it has a signing key of the store

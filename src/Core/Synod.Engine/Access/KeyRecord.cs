@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>The steps in the life of a key, in their order.</summary>
 public enum KeyStep

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Access;
 
 /// <summary>
 /// Limits how many items each caller may submit to this process per second, over HTTP and through grains. It keeps a token bucket for each

@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
-/// Holds the lists of a consortium's members that the operator has approved for this server (its <see cref="Runtime.Membership"/>): the
-/// current list, and during a change of the members also the next one. For each list that includes this member, it owns a
+/// Holds the lists of a consortium's members that the operator has approved for this server (its <see cref="Engine.Ports.Membership"/>):
+/// the current list, and during a change of the members also the next one. For each list that includes this member, it owns a
 /// <see cref="MemberContext"/>, which has the network connections to the others. It also owns the member's journal, the file of its own
 /// ballots.
 /// </summary>

@@ -1,7 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <content>The operator's requests: to join a member list, and to begin or cancel a change of the members.</content>
 internal sealed partial class ListChange

@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <content>
 /// The progress of a change of the members, for the status and for warnings. Any thread may read the public properties here.

@@ -1,8 +1,10 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Changes the members of a consortium, by the rules in <see cref="ListEnd"/> (docs/internals/consortium.md). The old and the new member

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Refuses the commands that a consortium ledger does not support or has no memory for, before this member puts them into a signed batch

@@ -1,7 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>Exchanges decided blocks: fetches the blocks that this member has missed, and serves those that others have missed.</summary>
 internal sealed class MemberCatchUp(MemberContext context, MemberChain chain, ListChange change)

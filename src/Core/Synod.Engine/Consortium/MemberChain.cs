@@ -1,7 +1,10 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>A member's own copy of the chain: it executes blocks on it, and stores the decided ones with its own acceptors.</summary>
 /// <param name="acceptors">The member's acceptors.</param>

@@ -4,7 +4,7 @@ using System.Text;
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>Encodes and decodes <see cref="MemberMessage"/>s (docs/reference/formats.md, "Between members").</summary>
 internal static class MemberCodec

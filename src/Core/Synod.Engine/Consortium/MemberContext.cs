@@ -1,9 +1,10 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// This member's network connections to the other members of one member list, and what it knows about them: their heights, their clocks and

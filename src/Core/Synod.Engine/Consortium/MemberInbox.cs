@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// The incoming messages that wait for a consortium member's loop. Each sender has its own bounded queue, so a faulty member that floods

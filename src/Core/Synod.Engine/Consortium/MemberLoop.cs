@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// The main loop of a consortium member's shard (docs/internals/consortium.md). In a consortium, parties that do not trust each other

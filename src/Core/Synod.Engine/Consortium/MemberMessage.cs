@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>A message between members, or a record of a member's journal (docs/reference/formats.md, "Between members").</summary>
 internal abstract record MemberMessage

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Sends probes, which ask the other consortium members for the newest slot that they have voted in. The responses have two uses. A strong

@@ -1,9 +1,12 @@
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// The role of a shard in a consortium ledger (docs/operate/consortium.md). The members decide the blocks together, and this store's
@@ -293,7 +296,7 @@ internal sealed partial class MemberRole : IShardRole
         return new(true);
     });
 
-    /// <inheritdoc cref="ChangeMembers"/>
+    /// <inheritdoc cref="Ledgers.ChangeMembers"/>
     /// <exception cref="RefusedException">This process cannot make that change.</exception>
     public ValueTask<ConsortiumView?> ChangeMembersAsync(MemberList? next, bool isAfterStop) => BetweenTurnsAsync(async () =>
     {

@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// This member's part in the consortium protocol under one member list. During a change of the members, a server has a seat for the old

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>Wakes a member's loop, from any thread.</summary>
 internal sealed class MemberSignal

@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Runs one consortium member's voting on one block. <see cref="SlotMember"/> has the protocol's rules as a pure state machine, and this

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Consortium;
 
 /// <summary>The warnings in status and log about a stalled consortium, and about wrong clocks.</summary>
 internal static class MemberWarnings

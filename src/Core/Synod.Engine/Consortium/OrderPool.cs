@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// The signed batches of commands (<see cref="Order"/>s) from all members that are not in a block yet, in the order of their arrival. A

@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Packs the commands of this member's clients into signed batches (<see cref="Order"/>s), and answers the clients once a block has

@@ -1,8 +1,9 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Consortium;
 
 /// <summary>
 /// Signs and verifies the ballots of one member list. It also converts ballots to and from a block's checkpoint signature, and turns

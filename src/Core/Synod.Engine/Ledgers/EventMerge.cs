@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Merges the events of a ledger's shards into one ordered page. Each shard scans a limited number of entries, so the merged page is

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Runs one shared scan of a ledger's new entries for all readers in this process that wait for events with an account prefix. It wakes a

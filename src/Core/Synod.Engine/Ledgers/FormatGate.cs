@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Raises the store format safely while the store is in use. A process checks the format only when it opens the store, so an older process
@@ -63,7 +64,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
-    /// <inheritdoc cref="ILedgerService.RequireFormatAsync"/>
+    /// <inheritdoc cref="Hosts.ILedgerService.RequireFormatAsync"/>
     /// <exception cref="UnavailableException">The store does not answer. The format may have been raised.</exception>
     public async ValueTask RequireAsync(StoreFeature feature, CancellationToken cancellationToken)
     {

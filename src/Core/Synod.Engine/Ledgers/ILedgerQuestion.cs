@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A client's query to a ledger. The record has the query's arguments, and the logic for answering it from the shards.</summary>
 /// <typeparam name="T">The type of the query's result.</typeparam>

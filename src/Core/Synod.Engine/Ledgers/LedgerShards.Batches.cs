@@ -1,11 +1,14 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>
 /// Atomic batches and previews. One shard decides all items of such a batch, so it is always sent and retried as a whole.
 /// </content>
 public sealed partial class LedgerShards
 {
-    /// <summary>Executes a batch: see <see cref="ILedgerService.SubmitBatchAsync"/>.</summary>
+    /// <summary>Executes a batch: see <see cref="Hosts.ILedgerService.SubmitBatchAsync"/>.</summary>
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {

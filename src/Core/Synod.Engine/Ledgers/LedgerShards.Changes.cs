@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Changes of accounts, the closing of all shards' books, and the erasure of metadata.</content>
 public sealed partial class LedgerShards
@@ -134,7 +137,7 @@ public sealed partial class LedgerShards
         await _across.Reconciler.ReconcileAsync(shard, accounts: null, cancellationToken);
     }
 
-    /// <summary>Erases metadata: see <see cref="ILedgerService.EraseMetadataAsync"/>.</summary>
+    /// <summary>Erases metadata: see <see cref="Hosts.ILedgerService.EraseMetadataAsync"/>.</summary>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
         if (owner.Transaction is not { } transaction)

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <content>Commands that concern more than one shard (docs/internals/cross-shard.md).</content>
 public sealed partial class LedgerShards

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <content>Checks that the cursors which readers send back belong to this ledger, and do not come from another store.</content>
 public sealed partial class LedgerShards

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>
 /// Runs the groups of single payments that <see cref="PaymentGatherer"/> forms (docs/internals/cross-shard.md, "Gathered payments").

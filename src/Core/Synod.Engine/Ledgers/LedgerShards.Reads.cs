@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Queries. Each <see cref="ILedgerQuestion{T}"/> combines the shards' results itself, with the helpers in this file.</content>
 public sealed partial class LedgerShards

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Runs a large batch for several shards in slices, one after another. That bounds the memory of its cross-shard work.</content>
 public sealed partial class LedgerShards

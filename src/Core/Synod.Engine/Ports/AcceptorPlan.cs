@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The number and the location of one acceptor of a store.</summary>
 /// <param name="Number">The acceptor's number, from 1. The store never gives it to another acceptor.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A circuit breaker for each acceptor of a store, shared by all chains of a process (docs/internals/consensus.md, "An absent acceptor").

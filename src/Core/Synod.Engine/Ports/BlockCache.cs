@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A cache of blocks that were read back from the acceptors, shared by all shards of a process. It evicts the least recently used block

@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Adds a write buffer to a read replica's vote store, so that one disk flush covers many blocks while the replica catches up. Reads also

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A limit on the memory that all shards of a process together use for optional data. It is thread-safe.</summary>
 /// <param name="limit">The maximum number of bytes that may be taken at a time.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// An adjustment that lets the index compute totals by effective date, although it keeps them in the order of recording. A posting whose

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Reports the memory of one shard's state, or of the API keys, to the process's <see cref="StateMemory"/>. Only one thread at a time may

@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A slot's record whose bytes are wrong.</summary>
 /// <param name="Version">The record's version. A conditional write that expects this version replaces the record.</param>

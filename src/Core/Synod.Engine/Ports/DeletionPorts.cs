@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Everything that the deletion of ledgers needs from its host.</summary>
 /// <param name="Acceptors">The acceptors of the store.</param>

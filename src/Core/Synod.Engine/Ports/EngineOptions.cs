@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The options of the ledgers that users set, in every deployment mode.</summary>
 public abstract record EngineOptions

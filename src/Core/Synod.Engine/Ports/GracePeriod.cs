@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// The time between the two steps of deleting a ledger: stopping its writes (the seal), and destroying its blocks (the purge).

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Divides a process's heap into memory budgets, one for each purpose (docs/reference/limits.md, "Memory"). Even if all budgets are used up

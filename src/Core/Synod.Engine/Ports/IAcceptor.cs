@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A Paxos acceptor: one of the 2f+1 voters on the slots of one shard. It may run in this process on top of a store, or in a grain.

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Stores the key document: the text that lists a service's API keys. It is kept next to the votes, and several processes may read and

@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// The rows that one acceptor keeps next to its votes so that idle ledgers can sleep, that is, be closed in every process

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A store's record of its last complete backup. <c>synod backup</c> writes it, and the service shows it in its status.</summary>
 public interface IBackupNote

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A service that a read replica reads: the original, or another read replica. None of its answers is trusted.</summary>
 public interface IBlockSource

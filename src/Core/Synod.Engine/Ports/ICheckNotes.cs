@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Stores the progress of the scrub, the weekly verification of stored votes, across restarts (docs/operate/repair.md). If the progress is

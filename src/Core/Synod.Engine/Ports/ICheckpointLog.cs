@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Stores the newest signed checkpoint of each shard next to the shard's votes. The index has checkpoints too, but it may be on another

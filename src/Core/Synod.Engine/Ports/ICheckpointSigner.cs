@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Signs checkpoints with ECDSA P-256. The key may be in a file or a key vault, or belong to the simulator.</summary>
 public interface ICheckpointSigner

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The progress of copying blocks to new acceptors during a change of the acceptors.</summary>
 /// <param name="Change">

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Lets a local <see cref="IShardIndex"/> record how far it has got with removing the data of deleted ledgers, so that a restart does not

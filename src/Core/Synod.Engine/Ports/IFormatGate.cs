@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Raises the store format, the number that says which versions can open a store, while the store is in use. Each increase is logged with

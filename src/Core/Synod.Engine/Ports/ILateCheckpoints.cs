@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// An <see cref="IShardIndex"/> that can store a block's checkpoint later than the block itself. If a shard has such an index and a local

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The disk of one of several nodes that keep a store together (docs/operate/cluster.md).</summary>
 /// <remarks>A write is durable when it returns. Any call may fail with a <see cref="StoreException"/>.</remarks>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The notes that one acceptor keeps next to its votes. A note is a small named record of background work.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// The on-disk index of the shards, which keeps memory from growing with history. It locates transactions, statement lines and blocks, and

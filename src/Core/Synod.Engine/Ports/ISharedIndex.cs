@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// An index that is kept in blob storage, where all processes of a store share it (docs/internals/index-in-blobs.md). Saving a snapshot

@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Stores the votes of one acceptor, for all shards, as one record for each slot. Every write is a compare-and-swap: it succeeds only if

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The acceptors of a store, as a shard uses them. They may change while it runs.</summary>
 public interface IStoreAcceptors
@@ -142,7 +142,7 @@ internal sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IA
 
 /// <summary>
 /// A chain whose slots must be copied to the new acceptors when the set of acceptors changes. It is a shard's chain, or that of a
-/// <see cref="ReplicatedValue"/>.
+/// <see cref="Votes.ReplicatedValue"/>.
 /// </summary>
 public interface IMovingChain
 {

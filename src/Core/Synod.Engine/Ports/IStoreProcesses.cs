@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The processes that serve one store, numbered in the order in which they were started.</summary>
 public interface IStoreProcesses : IAsyncDisposable

@@ -1,7 +1,7 @@
 using System.Net;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A service's access to its witnesses, the servers that cosign its checkpoints (docs/operate/witnesses.md). It provides the witness policy

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A reading of one shard's clock, taken by the shard's leader. A silo needs that time to set the expiry of a command that it sends. To

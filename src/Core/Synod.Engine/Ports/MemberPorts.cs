@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The consortia that a store is a member of (docs/operate/consortium.md).</summary>
 public interface IMemberships

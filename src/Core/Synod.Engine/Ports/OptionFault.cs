@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A value in <see cref="ShardOptions"/> that is out of range. Each host builds the error message with the option name that its own users

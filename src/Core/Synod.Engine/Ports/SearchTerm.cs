@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A text under which the index can find an entry. Different criteria may produce the same text, so a search checks every entry that the

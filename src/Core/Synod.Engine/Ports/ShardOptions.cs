@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>How a shard behaves. The defaults suit one machine with local disks.</summary>
 public sealed record ShardOptions : EngineOptions

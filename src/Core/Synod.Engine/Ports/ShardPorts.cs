@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Everything that a shard needs from its host: storage, a signer, randomness and a clock.</summary>
 /// <remarks>
@@ -20,7 +20,7 @@ namespace Synod.Runtime;
 /// mistakes a new kind of entry for damage.
 /// </item>
 /// <item>
-/// The ports stay open until <see cref="Shard.RunAsync"/> has ended. Otherwise the newest block is voted on and never indexed, and its
+/// The ports stay open until <c>Shard.RunAsync</c> has ended. Otherwise the newest block is voted on and never indexed, and its
 /// callers learn nothing.
 /// </item>
 /// </list>

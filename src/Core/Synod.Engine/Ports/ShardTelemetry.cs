@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Creates a shard's tracing spans: one for the block that contains a request's commands, and one for each acceptor's vote on that block.

@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Computes the checksums of many <see cref="SlotRecord"/>s together, which is several times faster for small ones.</summary>
 public static class SlotRecords

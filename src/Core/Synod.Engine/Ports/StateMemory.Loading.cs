@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <content>
 /// Keeps a ledger that is being loaded from exhausting the heap. The state limit counts only estimated state, whereas these checks measure

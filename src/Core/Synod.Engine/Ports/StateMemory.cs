@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Adds up the memory that the state of a process's shards takes, and limits it, so that commands that would grow a ledger are refused

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Encrypts secrets that a chain must hold, under keys that are derived from the store's signing keys (docs/reference/formats.md,

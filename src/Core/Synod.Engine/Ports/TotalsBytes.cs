@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Encodes an account's totals as four variable-length <c>amount</c>s (docs/reference/formats.md, "Primitives"), so that most amounts take

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Lets acceptors compare their votes without transferring them (docs/reference/formats.md, "Protocol between nodes"). A span of slots is

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Counts operations in progress, so that one can wait until all have ended, including those that continue after their caller has got its

@@ -1,7 +1,9 @@
 using System.Globalization;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>The faults that repair has found in one acceptor since the process started. It is not thread-safe.</summary>
 /// <param name="number">The acceptor's number.</param>

@@ -1,7 +1,10 @@
 using System.Globalization;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Completes the erasures of metadata that did not reach an acceptor, for example because it was down (docs/internals/acceptors.md,

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <content>
 /// The status of the repair, which tells an operator whether votes are still missing before the next acceptor is taken down.

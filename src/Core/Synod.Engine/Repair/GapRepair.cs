@@ -1,7 +1,10 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Copies to each acceptor the votes that it missed while it was down, in stores where a process can write to all acceptors itself

@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Finds sleeping ledgers that may have votes missing but have no <see cref="GapNote"/>, and writes one for each. This affects ledgers that

@@ -1,6 +1,9 @@
 using System.Globalization;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Tells <see cref="GapRepair"/> which chains need repair although they have no leader to do it. These are the chains of API keys, silos,

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Repair;
 
 /// <summary>One of a store's acceptors, as repair accesses it.</summary>
 /// <param name="Votes">The acceptor's vote store; null if the acceptor is lost.</param>

@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>Verifies the votes of consecutive decided slots, and copies those that an acceptor lacks. Any thread may use it.</summary>
 /// <remarks>

@@ -1,7 +1,9 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>The result of <c>synod mend</c>.</summary>
 /// <param name="Blocks">How many blocks were read.</param>

@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Repair;
 
 /// <content>
 /// The scrub (weekly verification of stored votes) of sleeping ledgers. It reads their votes without waking them. Once a week, the process

@@ -1,6 +1,9 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// The weekly verification of stored votes, which finds faults in records that are otherwise never read. It first counts each acceptor's

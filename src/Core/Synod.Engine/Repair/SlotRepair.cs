@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>The outcome of repairing one slot of one acceptor.</summary>
 internal enum RepairOutcome

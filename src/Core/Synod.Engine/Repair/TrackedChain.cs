@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// The state of <see cref="GapRepair"/> for one chain whose missed votes this process repairs. Only one task may use it at a time.

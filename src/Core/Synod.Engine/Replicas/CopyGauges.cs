@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>The gauges of a read replica, under the name <see cref="ShardTracing.Name"/>.</summary>
 public sealed class CopyGauges : IDisposable

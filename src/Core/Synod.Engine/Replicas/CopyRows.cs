@@ -1,7 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// The bookkeeping rows of a read replica that closes idle ledgers (docs/reference/formats.md, "Read replicas"). They let it know a closed

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// Makes a new read replica fail its readiness check until it has reached the block heights that its source had, so that a load balancer

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <content>
 /// How a read replica handles deleted ledgers. It stops replicating a ledger, and destroys its data, only once its own verified copy of the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Replicas;
 
 /// <content>
 /// The read replica's background work. Each ledger has its own replication loop, until a source reports that its ledgers sleep. From then

@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Replicas;
 
 /// <summary>Everything that a read replica needs from its host (docs/operate/followers.md).</summary>
 /// <param name="Sources">

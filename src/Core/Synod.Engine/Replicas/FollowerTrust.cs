@@ -1,6 +1,7 @@
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// The keys whose checkpoints a read replica believes. One key signs all ledgers of a store, so a key that is trusted for one shard is

@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// Lets a read replica act as a witness by the C2SP tlog-witness protocol (docs/operate/witnesses.md): it cosigns the checkpoints of only

@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// A read replica's work queue of ledgers to check against a source. Each item is a <see cref="HeadHint"/>, a sign that a ledger may have

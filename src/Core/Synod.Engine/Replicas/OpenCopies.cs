@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// The ledgers that a read replica has open in memory. It opens a ledger on demand, and closes idle ledgers, so that a replica can hold

@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// Maps the hash of an origin (a log's name in its checkpoints) to the first shard of that ledger, without opening the ledger. A witness

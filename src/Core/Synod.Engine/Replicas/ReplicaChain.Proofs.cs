@@ -1,6 +1,8 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <content>Verifies the signatures of fetched blocks, and compares the replicated chain with a source's chain to detect forks.</content>
 internal sealed partial class ReplicaChain

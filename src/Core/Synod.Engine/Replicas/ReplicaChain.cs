@@ -1,8 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// Replicates the chain of one shard from a source that is not trusted. It fetches blocks in batches, executes each block again, and checks

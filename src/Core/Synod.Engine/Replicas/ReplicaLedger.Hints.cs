@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Replicas;
 
 /// <content>
 /// Replication of a single-shard ledger that may sleep at its source. Polling would wake the ledger there, so it has no replication loop.

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Replicas;
 
 /// <content>
 /// Recovery of a replicated ledger that has run out of memory. The in-memory state of all its shards is dropped and reloaded together,

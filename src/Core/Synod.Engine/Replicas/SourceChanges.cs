@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Replicas;
 
 /// <summary>
 /// Finds out which sleeping ledgers have changed at one source, and queues a <see cref="HeadHint"/> for each (docs/operate/followers.md,

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Refuses an atomic batch that makes a new transaction beside a void, post, capture or reversal that another request has done. Two workers

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The operations of one shard, whether it runs in this process (<see cref="Shard"/>) or on another silo. A ledger's service uses its

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The work queue of a shard's main loop. It holds submissions (the commands of one call) in the order of their arrival, and reads that

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Executes atomic batches and previews (dry runs). The commands of each are executed together.</content>
 internal sealed partial class PendingBlock

@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// A block under construction: commands taken from the mailbox, executed on a draft over the current state, with the outcome of each.

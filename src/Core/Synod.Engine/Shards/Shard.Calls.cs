@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Forwards each call to the current <see cref="ShardIncarnation"/>, which holds the shard's state and is replaced if it runs out of

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Shards;
 
 /// <content>The status that hosts and background tasks read. These reads never fail, even while the shard reloads its state.</content>
 public sealed partial class Shard

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// One shard in one process: the long-lived object that a server or silo holds. The state and the work are in a

@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Ensures that a sleeping ledger is woken for its timed work, such as expiries, even after a crash (docs/internals/sleeping.md). Before a

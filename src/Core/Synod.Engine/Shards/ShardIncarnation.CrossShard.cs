@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>The queries that cross-shard transactions need (docs/internals/cross-shard.md).</content>
 internal sealed partial class ShardIncarnation

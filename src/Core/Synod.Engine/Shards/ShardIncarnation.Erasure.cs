@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Erasure of metadata (docs/operate/erasure.md). First an entry in the chain records the erasure. Then the metadata is removed from the

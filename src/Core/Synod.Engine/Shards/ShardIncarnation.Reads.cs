@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Reads, which run concurrently with the loop.</content>
 internal sealed partial class ShardIncarnation

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Falling asleep (docs/internals/sleeping.md).</content>
 internal sealed partial class ShardIncarnation

@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Consortium;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Everything that a <see cref="Shard"/> has in memory, from one loading of its state until it ends or runs out of memory: its chain, the

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Handles a shard's running out of memory. It ends the current incarnation (one loading of the shard's state), and makes the next one wait

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The life cycle of a <see cref="ShardIncarnation"/>, in any role: it starts, serves requests, may be suspended by a failure and resume,

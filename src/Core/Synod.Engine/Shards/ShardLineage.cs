@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The state of a <see cref="Shard"/> that survives when its <see cref="ShardIncarnation"/> runs out of memory and is replaced. Only the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Lets readers pause a shard briefly. A sum of balances over several shards needs a moment in which none of them changes, which a busy

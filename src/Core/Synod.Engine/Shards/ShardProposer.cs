@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Runs Paxos for a shard's chain, in which each position (slot) is a separate Paxos instance that chooses one block. As a new leader, it

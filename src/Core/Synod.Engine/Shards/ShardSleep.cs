@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Decides when a shard is idle enough to fall asleep, that is, to be unloaded until its next use. The host registers each call here, so

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Coordinates the speculative execution of the next block while the acceptors vote on the current one. That execution reads the shard's

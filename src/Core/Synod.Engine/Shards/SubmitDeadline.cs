@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Times out submissions that wait too long. They are watched in the order of their arrival, so one timer is enough for all.

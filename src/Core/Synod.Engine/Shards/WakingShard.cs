@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Wraps a local shard that may fall asleep. A call first wakes the shard if it is asleep, and is counted so that the shard stays awake

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Hosting;
 

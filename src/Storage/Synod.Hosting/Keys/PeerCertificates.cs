@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Hosting;
 

@@ -1,7 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Hosting;
 

@@ -1,5 +1,5 @@
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Storage.Memory;
 

@@ -1,3 +1,7 @@
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Gateway;
 using Synod.Grains;
 using Synod.Ledger;

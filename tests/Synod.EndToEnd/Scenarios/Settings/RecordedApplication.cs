@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 

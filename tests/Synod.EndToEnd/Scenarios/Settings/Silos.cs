@@ -60,7 +60,7 @@ public abstract class Silos : Setting
             Advertise = IPAddress.Loopback,
             AllowsPrivateWebhooks = true,
             DeletionGrace = TimeSpan.Zero,
-            FailoverAfter = Runtime.FailoverLimit.Max,
+            FailoverAfter = Engine.Shards.FailoverLimit.Max,
             FirstKey = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key))),
             Witnesses = Policy,
         };

@@ -1,6 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Consensus;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

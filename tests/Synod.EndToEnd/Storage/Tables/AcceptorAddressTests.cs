@@ -1,5 +1,6 @@
 using Synod.Consensus;
-using Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Storage.Contract;
 
 namespace Synod.Storage.Tables.Tests;

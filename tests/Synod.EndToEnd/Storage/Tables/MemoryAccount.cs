@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Index;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.Memory;
 
 namespace Synod.Storage.Tables.Tests;

@@ -2,9 +2,9 @@ using Azure.Data.Tables;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Azurite;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Hosting;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using Synod.Storage.Contract;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Time.Testing;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Silo;
 
 namespace Synod.Storage.Tables.Tests;

@@ -1,4 +1,4 @@
-using Synod.Runtime;
+using Synod.Engine.Ports;
 using Synod.Storage.AzureTables.Tests;
 
 namespace Synod.Storage.Tables.Tests;

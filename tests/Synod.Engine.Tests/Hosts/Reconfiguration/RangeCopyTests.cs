@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Small votes reach a new acceptor in ranges. Acceptor 4 replaces acceptor 3, which is lost.</summary>
 public sealed class RangeCopyTests : IAsyncDisposable

@@ -4,9 +4,9 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A change of the acceptors goes on after a restart where its note says, but only if the new acceptor confirms that.</summary>
 public sealed class ResumedChangeTests

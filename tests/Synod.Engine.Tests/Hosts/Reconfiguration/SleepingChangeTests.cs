@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A change of the acceptors wakes each sleeping ledger once, and trusts no stored head.</summary>
 public sealed class SleepingChangeTests : IAsyncLifetime, IAsyncDisposable

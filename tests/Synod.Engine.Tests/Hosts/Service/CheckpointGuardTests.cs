@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A server starts without an index, on votes that end one block before the stored checkpoint.</summary>
 public sealed class CheckpointGuardTests : IAsyncLifetime, IAsyncDisposable

@@ -2,9 +2,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A vote of "bank", which has three blocks, is damaged. The ledgers "oldest" and "zoo" must not notice.</summary>
 public sealed class DamagedLedgerTests

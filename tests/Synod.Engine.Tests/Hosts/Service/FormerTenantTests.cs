@@ -1,7 +1,7 @@
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A start does no work for ledgers that were sealed or purged long ago, and misses none that is left.</summary>
 public sealed class FormerTenantTests : IAsyncLifetime, IAsyncDisposable

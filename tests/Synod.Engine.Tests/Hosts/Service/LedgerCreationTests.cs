@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A ledger is created while the directory moves, so that the next read reaches a leader that is behind.</summary>
 public class LedgerCreationTests

@@ -1,10 +1,10 @@
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A whole server over stores in memory: what it answers, and what it leaves on disk.</summary>
 public class LocalLedgersTests

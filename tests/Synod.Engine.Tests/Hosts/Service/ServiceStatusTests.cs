@@ -1,9 +1,9 @@
 using System.Diagnostics.Metrics;
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>What an operator is told, whatever state the service is in.</summary>
 public class ServiceStatusTests

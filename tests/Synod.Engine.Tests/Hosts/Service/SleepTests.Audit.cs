@@ -1,6 +1,6 @@
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <content>The reads of an audit.</content>
 public sealed partial class SleepTests

@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <content>Timers and change rows.</content>
 public sealed partial class SleepTests

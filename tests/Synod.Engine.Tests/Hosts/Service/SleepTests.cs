@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Ledgers that sleep on a server. The simulation covers faults and second leaders.</summary>
 public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable

@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The order in which a process serves many due timers, and how many of them it holds.</summary>
 public sealed class TimerPollTests

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Which blocks of another leader make a silo warn.</summary>
 public class RivalWatchTests

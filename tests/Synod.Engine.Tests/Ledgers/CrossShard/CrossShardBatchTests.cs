@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Batches in columns whose transactions are between shards (docs/internals/cross-shard.md, "Batches").</summary>
 public class CrossShardBatchTests

@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Debit limits in a ledger of three shards. The agent may spend 100 a day, and the clock starts at noon.</summary>
 public class CrossShardLimitTests

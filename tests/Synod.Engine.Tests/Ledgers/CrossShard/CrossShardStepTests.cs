@@ -1,8 +1,8 @@
 using Synod.Ledger;
 using Synod.Proofs;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Only shards accept the steps of a transaction across shards. A ledger's clients cannot submit them.</summary>
 public class CrossShardStepTests

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Transactions whose accounts are on several shards (docs/internals/cross-shard.md).</summary>
 public class CrossShardTests

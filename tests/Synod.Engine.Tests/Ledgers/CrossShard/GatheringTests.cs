@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Single payments that share their steps. The clock stands still, so a payment that waits for a timer never ends.</summary>
 public class GatheringTests

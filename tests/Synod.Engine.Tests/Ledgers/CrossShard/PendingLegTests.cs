@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>
 /// A seller on shard 1 has many reservations that the other shards decide (docs/internals/cross-shard.md, "Legs of pending transactions").

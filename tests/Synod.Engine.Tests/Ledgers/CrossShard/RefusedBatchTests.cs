@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Batches whose transactions across shards are refused (docs/internals/cross-shard.md, "Refusals in a batch").</summary>
 public class RefusedBatchTests

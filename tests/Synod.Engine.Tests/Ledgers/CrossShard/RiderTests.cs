@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Commits wait for the participant's next block (docs/internals/cross-shard.md, "Riders").</summary>
 public class RiderTests

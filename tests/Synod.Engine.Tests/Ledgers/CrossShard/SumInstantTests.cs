@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Sums over several shards are those of one instant (docs/internals/cross-shard.md, "Sums").</summary>
 public class SumInstantTests

@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The budgets of a process fit into its memory together.</summary>
 public class HeapPlanTests

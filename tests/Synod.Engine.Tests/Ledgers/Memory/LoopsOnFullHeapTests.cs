@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Loops that no caller could restart go on after the heap was full for a moment.</summary>
 public class LoopsOnFullHeapTests

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Shares of a budget of 64 MiB.</summary>
 public class MemoryBudgetTests

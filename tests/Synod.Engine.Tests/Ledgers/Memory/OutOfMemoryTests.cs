@@ -5,9 +5,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>An application's own memory fills the heap for a while, and the ledger "bank" runs out of memory.</summary>
 [SuppressMessage("Usage", "CA2201", Justification = "It stands for the runtime's own exception.")]

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The ledger "bank" fills a heap of 4 MiB, whose default limit on state is 2 MiB. The ledger "other" must not notice.</summary>
 public sealed class StateMemoryTests

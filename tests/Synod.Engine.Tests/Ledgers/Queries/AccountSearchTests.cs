@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Filters make a search cheaper, and never change its result.</summary>
 public class AccountSearchTests

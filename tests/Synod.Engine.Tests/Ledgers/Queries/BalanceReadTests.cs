@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Numerics;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Balance histories and the balances of events agree with the statements, and need few reads of the index.</summary>
 public class BalanceReadTests

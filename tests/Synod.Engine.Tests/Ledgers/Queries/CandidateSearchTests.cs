@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The search over sources that are plain sets of positions.</summary>
 public class CandidateSearchTests

@@ -1,8 +1,8 @@
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Reads of a chain with one payment in each block, counted in requests to the acceptor.</summary>
 public class HistoryReadTests

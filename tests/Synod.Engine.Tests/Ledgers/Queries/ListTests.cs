@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Every list and sum is what a plain scan of all blocks says.</summary>
 public class ListTests

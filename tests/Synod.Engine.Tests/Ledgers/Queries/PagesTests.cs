@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>All pages of a list together are the list of one moment, whatever is posted between them.</summary>
 public class PagesTests

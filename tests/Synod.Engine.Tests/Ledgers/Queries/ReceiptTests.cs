@@ -1,8 +1,8 @@
 using Synod.Ledger;
 using Synod.Proofs;
-using static Synod.Runtime.Tests.ShardedBank;
+using static Synod.Engine.Tests.ShardedBank;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Receipts of transactions across shards: complete when the transaction is acknowledged, and verified offline.</summary>
 public class ReceiptTests

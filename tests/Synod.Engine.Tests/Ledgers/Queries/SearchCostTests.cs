@@ -1,7 +1,7 @@
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Searches with several conditions, counted in requests and in the rows that they take from the index.</summary>
 public class SearchCostTests

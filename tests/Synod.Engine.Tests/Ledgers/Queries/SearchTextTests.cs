@@ -1,7 +1,7 @@
 using System.Text;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>docs/reference/api/README.md, "Text search".</summary>
 public class SearchTextTests

@@ -1,6 +1,6 @@
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Sums of many accounts take little memory, however many there are and however many ask at once.</summary>
 public class SumTests

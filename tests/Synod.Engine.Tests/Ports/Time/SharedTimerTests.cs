@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 public sealed class SharedTimerTests
 {

@@ -2,7 +2,7 @@ using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Reading a chain from the votes of a running server.</summary>
 public class ChosenChainTests

@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The slots that are read while earlier ones are executed.</summary>
 public class ChainReadingTests

@@ -1,9 +1,9 @@
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>An index has few checkpoints. The payment "t7" is alone in block 7.</summary>
 public class KeptCheckpointTests

@@ -1,9 +1,9 @@
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>A lost index is written again in batches of small blocks.</summary>
 public class RebuildTests

@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>How a shard's time follows the wall clock.</summary>
 public class ShardClockTests

@@ -1,9 +1,9 @@
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The key that signs the checkpoints changes, and a verifier that trusts the first key can follow the change.</summary>
 public sealed class SignerChangeTests : IAsyncDisposable

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Snapshots are written behind the loop.</summary>
 public class SnapshotTests

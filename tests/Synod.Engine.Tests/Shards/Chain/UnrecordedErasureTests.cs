@@ -2,9 +2,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The first leader of a restored chain records the erasures whose records were cut off.</summary>
 public class UnrecordedErasureTests

@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Silos that lose their way to the store, and keep the list of silos that they last read. A letter names a silo.</summary>
 public class CutOffSilosTests

@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The decisions of one silo of twenty, tick by tick.</summary>
 public class FailoverRingTests

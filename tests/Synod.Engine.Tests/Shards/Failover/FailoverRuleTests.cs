@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The decisions of silo "a", tick by tick. The simulator runs the rule on whole clusters.</summary>
 public class FailoverRuleTests

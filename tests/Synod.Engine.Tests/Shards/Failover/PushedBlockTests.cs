@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Consensus;
 using Synod.Storage.Memory;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The standbys of a process share the memory for the blocks that leaders push.</summary>
 public class PushedBlockTests

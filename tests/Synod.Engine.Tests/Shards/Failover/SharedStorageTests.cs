@@ -1,4 +1,4 @@
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>Three silos share their storage, which hangs for some or all of them. Only silo "a" has a block to write.</summary>
 public class SharedStorageTests

@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
+using static Synod.Engine.Tests.Machine;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The outage of one acceptor costs a constant, and does not cost the majority.</summary>
 public sealed class AbsentAcceptorTests : ILogger

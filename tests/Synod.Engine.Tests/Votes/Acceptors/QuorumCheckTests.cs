@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>The check of acceptors that get no writes.</summary>
 public class QuorumCheckTests

@@ -1,7 +1,7 @@
 using Synod.Consensus;
 using Synod.Ledger;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>An acceptor over a store must keep its answers, its memory and its writes consistent.</summary>
 public class StoredAcceptorTests

@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using Synod.Consensus;
 using Synod.Ledger;
-using static Synod.Runtime.Tests.Machine;
-using static Synod.Runtime.VoteState;
+using static Synod.Engine.Tests.Machine;
+using static Synod.Engine.Ports.VoteState;
 
-namespace Synod.Runtime.Tests;
+namespace Synod.Engine.Tests;
 
 /// <summary>How a slot was voted, in the stored records and in traces.</summary>
 public class VoteInspectorTests

@@ -1,5 +1,6 @@
 using System.Net;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
+using Synod.Engine.Votes;
 using Synod.Silo;
 using Synod.Storage.Memory;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
 
 namespace Synod.Grains.Tests;
 

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Orleans.TestingHost;
+using Synod.Engine.Hosts;
 using Synod.Gateway;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 

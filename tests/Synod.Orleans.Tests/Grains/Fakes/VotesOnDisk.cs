@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Orleans.Storage;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

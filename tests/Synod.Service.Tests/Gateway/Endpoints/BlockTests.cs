@@ -16,7 +16,7 @@ public class BlockTests
         await host.PutAsync("/v1/ledgers/bank");
         var response = await host.Client.GetAsync(Shard + "/checkpoint");
         Assert.Equal("text/plain; charset=utf-8", response.Content.Headers.ContentType?.ToString());
-        Assert.Equal(await host.Ledgers.PeekAsync(new Runtime.FindCheckpoint(0)), await response.TextAsync());
+        Assert.Equal(await host.Ledgers.PeekAsync(new Engine.Ledgers.FindCheckpoint(0)), await response.TextAsync());
         await (await host.Client.GetAsync("/v1/ledgers/bank/shards/1/checkpoint")).ProblemAsync(404, "shard-not-found");
         await (await host.Client.GetAsync("/v1/ledgers/nobody/shards/0/checkpoint")).ProblemAsync(404, "ledger-not-found");
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Ledgers;
 using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;

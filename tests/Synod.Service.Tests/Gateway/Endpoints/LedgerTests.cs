@@ -151,7 +151,7 @@ public class LedgerTests(QuietHost quiet) : IClassFixture<QuietHost>
         await host.PutAsync("/v1/ledgers/bank", """{"shards":2}""");
         var response = await host.Client.GetAsync("/v1/ledgers/bank/key");
         Assert.Equal("text/plain; charset=utf-8", response.Content.Headers.ContentType?.ToString());
-        var keys = await host.Ledgers.PeekAsync(new Runtime.ListVerifierKeys());
+        var keys = await host.Ledgers.PeekAsync(new Engine.Ledgers.ListVerifierKeys());
         Assert.Equal($"{keys[0]}\n{keys[1]}\n", await response.TextAsync());
         Assert.Equal($"{keys[0]}\n{keys[1]}\n", await (await host.Client.GetAsync("/v1/ledgers/bank/key/history")).TextAsync());
         await (await host.Client.GetAsync("/v1/ledgers/nobody/key")).ProblemAsync(404, "ledger-not-found");

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Ledger;
 using Synod.Runtime;

@@ -1,3 +1,4 @@
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 

@@ -3,7 +3,8 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Synod.Runtime;
+using Synod.Engine.Access;
+using Synod.Engine.Hosts;
 
 namespace Synod.Gateway.Tests;
 

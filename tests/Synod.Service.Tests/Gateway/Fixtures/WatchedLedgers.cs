@@ -1,6 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

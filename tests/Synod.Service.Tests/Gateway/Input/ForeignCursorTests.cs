@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;

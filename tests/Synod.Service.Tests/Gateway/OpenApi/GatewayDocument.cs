@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
-using Synod.Runtime;
+using Synod.Engine.Hosts;
 using Synod.Server.Previews;
 
 namespace Synod.Gateway.Tests;

@@ -3,6 +3,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Access;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 

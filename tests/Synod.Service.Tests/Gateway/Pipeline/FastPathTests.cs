@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Access;
 using Synod.Hosting;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;

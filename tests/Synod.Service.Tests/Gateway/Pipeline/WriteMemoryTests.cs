@@ -3,8 +3,9 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client.Tests;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Gateway.Tests;
 

@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Shards;
 using Synod.Ledger;
-using Synod.Runtime;
 using Synod.Simulation;
 
 namespace Synod.Gateway.Tests;

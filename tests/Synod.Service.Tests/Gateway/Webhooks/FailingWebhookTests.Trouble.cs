@@ -1,5 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Simulation;

@@ -70,7 +70,7 @@ public sealed class ExportTests : IDisposable
     {
         await PayAsync("");
 
-        using var source = new ActivitySource(Runtime.ShardTracing.Name);
+        using var source = new ActivitySource(Engine.Ports.ShardTracing.Name);
         Assert.False(source.HasListeners());
     }
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using System.Text.RegularExpressions;
-using Synod.Runtime;
+using Synod.Engine.Ports;
 
 namespace Synod.Server.Shared.Tests;
 

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Tracks how far a change of the acceptors has copied each chain, and saves that periodically. After a restart, the slots since the last

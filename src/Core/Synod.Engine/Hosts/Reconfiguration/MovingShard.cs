@@ -1,6 +1,9 @@
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// A shard's chain as <see cref="AcceptorChange"/> accesses it. Calls go to the shard's leader, in whichever process that runs.

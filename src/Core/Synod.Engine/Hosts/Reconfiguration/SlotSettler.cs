@@ -1,7 +1,9 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Copies the decided slots of one chain to the next set of acceptors, in such a way that the next set can never decide them differently

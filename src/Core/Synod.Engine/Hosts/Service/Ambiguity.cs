@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Recognizes the ways of writing a request that probably do something other than its sender intends (docs/reference/api/strict.md). Each

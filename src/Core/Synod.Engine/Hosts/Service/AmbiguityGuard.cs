@@ -1,6 +1,8 @@
 using System.Collections.ObjectModel;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>Refuses requests that have an <see cref="Ambiguity"/>, unless they repeat a recorded request.</summary>
 /// <remarks>

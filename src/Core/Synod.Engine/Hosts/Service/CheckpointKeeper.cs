@@ -1,6 +1,8 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Saves a shard's newest signed checkpoint in the store, next to the acceptors' votes. It checks for a new checkpoint once a minute.

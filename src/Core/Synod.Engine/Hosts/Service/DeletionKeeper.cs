@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The background loop that finishes ledger deletions (docs/internals/deletion.md). A deletion takes several steps, and a crash may

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The progress record of <see cref="DeletionKeeper"/>: how far the leaders of the ledger directory have got with finishing deletions

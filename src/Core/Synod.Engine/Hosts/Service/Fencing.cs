@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Stops a service that has been replaced by a promoted read replica, so that the two do not both accept writes (docs/operate/timelines.md,

@@ -1,6 +1,9 @@
 using System.Text.Json;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Stores the two things that <see cref="Fencing"/> needs outside any ledger, so that a damaged ledger cannot hide them: a copy of the

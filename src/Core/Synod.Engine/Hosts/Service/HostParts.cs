@@ -1,6 +1,10 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The parts that all shards of a process share. A server, a silo and a read replica each create one instance from their

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>The store, key and clocks that a process gives the engine, whether it is a server, a silo or a read replica.</summary>
 /// <param name="Acceptors">The store's acceptors.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// A list of commands, some of which were written ambiguously in a way that the commands themselves do not show, such as with a null in

@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// All operations that a gateway can call on the ledgers. It is implemented by the embedded runtime, which runs the ledgers in this

@@ -1,6 +1,10 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Deletes ledgers (docs/internals/deletion.md). A deletion first seals a ledger against new commands. After a grace period it ends the

@@ -1,8 +1,11 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>Reading the acceptors' votes, and carrying out a change of the set of acceptors (docs/internals/acceptors.md).</content>
 public abstract partial class LedgerService

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>The service's part in the deletion of ledgers (docs/internals/deletion.md).</content>
 public abstract partial class LedgerService

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// Lists the heads (newest blocks) of all shards without waking any ledger (docs/internals/sleeping.md, "Heads"). The awake shards are read

@@ -1,6 +1,9 @@
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// The registration of read replicas, and the operations that <see cref="Fencing"/> needs. If idle ledgers sleep, a replica registers only

@@ -1,6 +1,9 @@
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The base of the implementations of <see cref="ILedgerService"/>. It finds a request's ledger, routes the request to the ledger's local

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>The deletion of ledgers.</content>
 public sealed partial class LocalLedgers

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>The store's format.</content>
 public sealed partial class LocalLedgers

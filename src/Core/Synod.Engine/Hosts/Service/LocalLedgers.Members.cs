@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Consortium;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>Consortium ledgers.</content>
 public sealed partial class LocalLedgers

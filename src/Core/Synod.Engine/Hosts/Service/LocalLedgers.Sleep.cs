@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>Ledgers that sleep. Such a ledger is not open, and the next call opens it as it would open a new one.</content>
 public sealed partial class LocalLedgers

@@ -1,9 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The <see cref="LedgerService"/> of a single server or an embedding application. It runs every shard of every ledger as a loop in this

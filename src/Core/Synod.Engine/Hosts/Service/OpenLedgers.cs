@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>The ledgers of a server, together with the store that its host has opened for them.</summary>
 /// <param name="Processes">

@@ -1,7 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>Publishes gauge metrics for the shards of a process, on the meter named <see cref="ShardTracing.Name"/>.</summary>
 public sealed class ShardGauges : IDisposable

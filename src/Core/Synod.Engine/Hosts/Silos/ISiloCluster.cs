@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>The cluster as one silo sees it. Orleans provides it, and so does the simulator.</summary>
 internal interface ISiloCluster

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>Warns of a process outside the cluster that adds blocks to the shards that this silo leads.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>Looks up ledgers and their deletions in this silo's copy of the ledger directory.</content>
 internal sealed partial class SiloShards

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// Works out which shards are assigned to this silo, as leader or standby. The result is cached, so the check that runs each second scans

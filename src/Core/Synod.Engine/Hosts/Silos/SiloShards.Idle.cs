@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// Detects two faults that an idle or sleeping shard would not notice: the loss of a majority of the acceptors, and another leader.

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// Decides which shards a silo keeps open when idle ledgers may sleep, that is, be closed. It keeps the shards that never sleep, and those

@@ -1,7 +1,11 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Manages the shards that are open on this silo: those that it leads, and those that it follows as a standby in order to lead them next.

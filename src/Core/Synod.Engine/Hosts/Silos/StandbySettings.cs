@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>How <see cref="SiloShards"/> follows and reports shards.</summary>
 /// <param name="Readers">The acceptors as standbys use them: for reading only.</param>

@@ -1,6 +1,9 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The weekly check for lost rows of sleeping ledgers: alarms and timers, which say when to wake a ledger, and heads, which record its

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Collects the warnings about damaged or lost rows that this process has found in the last few minutes. These are the rows for sleeping

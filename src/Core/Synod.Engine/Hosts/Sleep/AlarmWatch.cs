@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// One process's view of the sleeping ledgers (docs/internals/sleeping.md). It has the alarms of the last poll, which are the stored rows

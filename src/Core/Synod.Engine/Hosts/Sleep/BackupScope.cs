@@ -1,6 +1,8 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Decides which ledgers one run of a backup reads, so that the run can skip sleeping ledgers that have not changed

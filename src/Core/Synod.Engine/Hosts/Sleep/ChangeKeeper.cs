@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Maintains the change rows, from which backups and read replicas learn which sleeping ledgers got new blocks (docs/internals/sleeping.md,

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The ledgers that may have got a new block since a given time (docs/internals/sleeping.md, "Change rows"). It never includes the ledger

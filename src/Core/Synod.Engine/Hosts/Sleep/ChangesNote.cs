@@ -1,6 +1,7 @@
 using System.Globalization;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// A stored record that says since when the change rows, which list the ledgers that got blocks, are complete. Readers must not rely on the

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The queue of ledgers that this process must wake, ordered by due time (docs/internals/sleeping.md, "Wakings"). A million timers (stored

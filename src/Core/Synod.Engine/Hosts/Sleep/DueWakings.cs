@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Runs the workers that wake sleeping ledgers when their wake-up times in a <see cref="DueQueue"/> are due. Any thread may use it.

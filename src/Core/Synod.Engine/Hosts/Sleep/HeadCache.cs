@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Caches the heads (newest blocks) of all ledgers, for readers that ask for changes from further back than the store's records of changes

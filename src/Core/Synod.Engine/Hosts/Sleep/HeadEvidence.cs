@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Repair;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Reads a sleeping ledger's stored head (the newest block when it fell asleep) as evidence of where its chain ends. The repair of a

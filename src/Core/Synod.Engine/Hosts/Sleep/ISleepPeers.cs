@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The calls that <see cref="SleepKeeper"/> makes to the other silos of a cluster. In a large cluster, the leader of the ledger directory

@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Runs the sweep, which wakes every ledger once (docs/internals/sleeping.md, "The sweep"). Stored rows (alarms and timers) say when a

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The shards that stay awake for a moment after their timed work. A read replica learns of the resulting block a second or two later, and

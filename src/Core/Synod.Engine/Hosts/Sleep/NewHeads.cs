@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Caches the heads (newest blocks) from the last <see cref="Window"/>, for readers that poll for changes. Consecutive polls cover nearly

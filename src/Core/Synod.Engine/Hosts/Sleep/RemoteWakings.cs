@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Lets the poller (the silo that reads the ledgers' wake-up times for the whole cluster) ask other silos to wake their ledgers. It limits

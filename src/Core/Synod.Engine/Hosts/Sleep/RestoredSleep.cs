@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Writes the rows that a restored store's ledgers would have written on falling asleep: each one's head (newest block) and timer (wake-up

@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>The operations and settings that a <see cref="SleepKeeper"/> needs from its <see cref="LedgerService"/>.</summary>
 /// <param name="Directory">The list of ledgers.</param>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <content>
 /// In a large cluster one silo, the poller, reads the ledgers' stored wake-up times (alarms and timers) for all. A silo that gets no

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The stored progress record of the latest <see cref="LedgerSweep"/>, which wakes every ledger once (docs/reference/formats.md, "Alarms").

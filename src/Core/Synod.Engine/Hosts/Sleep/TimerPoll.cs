@@ -1,4 +1,8 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Reads stored timers (rows that wake a ledger for timed work) a page at a time, and adds those of the ledgers that this process must wake

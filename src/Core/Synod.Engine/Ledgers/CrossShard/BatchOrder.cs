@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Makes a batch's results look as if its commands ran in order. Cross-shard commands run concurrently, so a command can be refused for

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// A reservation (claim) of new transaction ids in the ledger's <see cref="IIdRegister"/>, held while their commands run. Release it

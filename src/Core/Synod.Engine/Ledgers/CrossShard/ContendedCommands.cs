@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Retries the commands that one shard has refused because of prepared legs (<see cref="Hold"/>s), until no result depends on those legs.

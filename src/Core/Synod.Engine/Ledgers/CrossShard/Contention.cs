@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Tracks the retries of one command that a shard refused while an account had prepared legs (<see cref="Hold"/>s), which are amounts set

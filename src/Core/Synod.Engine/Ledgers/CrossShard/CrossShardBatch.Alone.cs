@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>
 /// Runs the transactions that leave the batch. Idempotent retries, and transactions with a missing account or mixed assets, are still

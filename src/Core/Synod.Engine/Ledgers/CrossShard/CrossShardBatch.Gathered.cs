@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <content>
 /// Runs the two-phase commit for a <see cref="PaymentGroup"/>, whose payments come from different callers. So no payment waits for another

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>
 /// Aborts, checks and refuses a batch's transactions together (docs/internals/cross-shard.md, "Refusals in a batch"). A check is a preview

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The state and helpers that all transactions across the shards of one ledger share.</summary>
 /// <param name="shards">The shards, in the order of their numbers.</param>

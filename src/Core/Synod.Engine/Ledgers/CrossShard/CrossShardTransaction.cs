@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Makes one transaction atomic across several shards, by two-phase commit (docs/internals/cross-shard.md). First each participant shard

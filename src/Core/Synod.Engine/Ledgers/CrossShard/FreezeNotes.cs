@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Writes the <see cref="FreezeNote"/>s by which coordinator shards hold back the scheduled payments of other shards' frozen accounts

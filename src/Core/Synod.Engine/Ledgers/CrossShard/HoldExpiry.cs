@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Periodically asks the coordinator shards about a shard's prepared legs (<see cref="Hold"/>s, its parts of cross-shard transactions), and

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Resolves prepared legs (<see cref="Hold"/>s), which are the shards' unfinished parts of cross-shard transactions. It asks each leg's

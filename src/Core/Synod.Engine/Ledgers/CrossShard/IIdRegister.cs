@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Keeps transaction ids unique across the shards of a ledger, although each shard knows only its own ids. Before a new id is sent to its

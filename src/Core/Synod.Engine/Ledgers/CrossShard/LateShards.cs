@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>Tracks the shards that answer slowly or not at all, so that a group of payments does not wait for them.</summary>
 /// <param name="count">How many shards the ledger has.</param>

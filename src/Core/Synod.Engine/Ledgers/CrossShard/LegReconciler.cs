@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Brings the prepared legs of a participant's accounts up to date with their coordinator shards. It asks about each unmarked leg, but

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Limits how much readers can slow down writes. A read of consistent sums may briefly pause a ledger's shards. This class admits such

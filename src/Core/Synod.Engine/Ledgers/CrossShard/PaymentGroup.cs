@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// A running group of payments from different callers (see <see cref="PaymentGatherer"/>), whose transaction ids are already reserved

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Updates the participants' legs in the background, after pending transactions were posted, captured, voided or replaced. At most one

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A columnar batch of transactions, together with the coordinator shard (home) of each.</summary>
 internal sealed class RoutedBatch

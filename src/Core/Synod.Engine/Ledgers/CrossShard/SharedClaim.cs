@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>One reservation (claim) of transaction ids in the id register, for a group of payments that end at different times.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// The transaction ids that an <see cref="IdRegister"/> has reserved (claimed) during one term, that is, under one fencing number. Not

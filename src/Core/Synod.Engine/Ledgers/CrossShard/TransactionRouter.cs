@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Finds the shard for each command of a batch. A transaction id must be unique in the whole ledger, but a shard knows only its own ids. So

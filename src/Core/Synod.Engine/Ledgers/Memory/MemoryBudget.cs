@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Bounds the memory that requests in progress take, and divides it among ledgers so that one ledger cannot starve the others

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Estimates the peak memory that a request takes until it is answered. The benchmark <c>neighbours</c> tests these estimates.

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The memory that one request has reserved in a <see cref="MemoryBudget"/>. Calls on a lease must not overlap.</summary>
 public sealed class MemoryLease : IDisposable

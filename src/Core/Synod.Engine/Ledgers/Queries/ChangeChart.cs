@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Changes a ledger's chart of accounts: first on shard 0, which orders all changes, then on the other shards. If a failure interrupts the

@@ -1,6 +1,9 @@
+using Synod.Engine.Consortium;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Tells this consortium member which member list the consortium should change to (docs/operate/members.md). Repeating the request is

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// An account, now or at a past point; null if it does not (or did not yet) exist. A strong read includes every transaction decided before

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>Reads the bytes of a committed block; null if the shard has no block at that height, or there is no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>

@@ -1,6 +1,7 @@
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The newest signed checkpoint of a shard; null if the ledger has no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>

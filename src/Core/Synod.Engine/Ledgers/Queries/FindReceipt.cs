@@ -1,6 +1,8 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Builds a transaction's receipt (docs/reference/formats.md, "Receipt"); null if there is no such transaction. The receipt consists of

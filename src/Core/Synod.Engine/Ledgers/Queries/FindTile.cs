@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Reads the first <paramref name="Width"/> hashes of a tile of a shard's Merkle tree (C2SP tlog-tiles). Null if the tree does not have

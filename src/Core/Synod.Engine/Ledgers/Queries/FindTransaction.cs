@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A transaction; null if it does not exist.</summary>
 /// <param name="Id">The transaction.</param>

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>Lists the read replicas that are registered with a ledger, sorted by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Lists accounts in the order of their ids. Each account is read at some moment after the query arrived, and not all at the same moment.

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Lists the grants (credits that expire) that have an amount left, by expiry and then by account. Each grant is read at some moment after

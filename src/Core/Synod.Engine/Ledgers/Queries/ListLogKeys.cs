@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Returns the <c>log</c> lines that a witness policy file needs for this ledger: one for each shard and signing key. For a consortium

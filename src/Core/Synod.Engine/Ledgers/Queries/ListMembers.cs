@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The members of a consortium ledger, as this process sees them; null for a ledger of one organisation.</summary>
 public sealed record ListMembers : ILedgerQuestion<ConsortiumView?>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Lists the entries that record an account's balance in the chain, newest first; null if there is no such account. Each of them can be the

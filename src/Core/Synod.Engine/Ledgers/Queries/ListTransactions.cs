@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Lists transactions, newest first: by block time, or by effective date if the filter has a range of dates. A long search is cut short.

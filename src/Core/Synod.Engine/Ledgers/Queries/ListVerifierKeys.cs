@@ -1,6 +1,7 @@
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The verifier keys of the ledger's shards, in the order of the shards.</summary>
 public sealed record ListVerifierKeys : ShardQuestion<string>, ILedgerQuestion<IReadOnlyList<string>>

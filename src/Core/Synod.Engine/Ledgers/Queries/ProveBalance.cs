@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Proves an account's balance, and optionally all postings that led to it (docs/reference/formats.md, "Statement"); null if there is no

@@ -1,6 +1,7 @@
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// A signed checkpoint of a shard, with the proof that its tree continues an earlier one, as the text of a

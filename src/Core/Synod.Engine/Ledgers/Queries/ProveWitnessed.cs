@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Shards;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Rebuilds a receipt or a balance proof so that each of its entries is proved against a checkpoint that a quorum of witnesses has

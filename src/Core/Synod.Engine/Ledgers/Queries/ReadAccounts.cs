@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Reads a consistent snapshot of several accounts, which may be on different shards. All are shown as of one moment after the query

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Reads an account's balance at the end of each day or month in which something was posted to it, by effective date and newest first; null

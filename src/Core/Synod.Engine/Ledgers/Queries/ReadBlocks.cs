@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>The bytes of a <see cref="BlockPage"/>, empty if there is no such block yet; null if the ledger has no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A ledger's chart of accounts.</summary>
 public sealed record ReadChart : ILedgerQuestion<ChartView>

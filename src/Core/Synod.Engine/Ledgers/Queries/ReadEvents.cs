@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Reads a page of a ledger's events. Within a shard no event is lost, repeated or out of order. Events of different shards are merged by

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Reads a page of all postings in a range of effective dates, the oldest date first. Each transaction is read from the shard that decided

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>All versions of a transaction's metadata, oldest first; null if there is no such transaction.</summary>
 /// <param name="Id">The transaction.</param>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Several accounts, on any shards, as of one moment (docs/internals/cross-shard.md, "Sums"). Their totals include only postings effective

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A page of an account's statement, newest first by default; null if the account does not exist.</summary>
 /// <param name="Id">The account.</param>

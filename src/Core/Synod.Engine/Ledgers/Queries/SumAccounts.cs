@@ -1,7 +1,8 @@
 using System.Numerics;
 using System.Text;
+using Synod.Engine.Shards;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Adds up the posted totals of accounts across all shards. A shard posts its part (leg) of a cross-shard transaction some time after the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Waits until a reader may have new events. It does not return the events, so that a waiting caller holds no memory. The answer is the

@@ -4,7 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Encodes webhooks as configuration entries (<see cref="Setting"/>s) on a ledger's chain, and decodes them (docs/reference/formats.md,

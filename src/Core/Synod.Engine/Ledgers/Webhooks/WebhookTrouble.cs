@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>A health warning about a webhook whose events are not being delivered.</summary>
 /// <param name="IsDead">True if delivery was given up, so that the webhook sends nothing until it is resumed.</param>

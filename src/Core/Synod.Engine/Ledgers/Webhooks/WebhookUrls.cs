@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Encrypts and decrypts the URLs of a ledger's webhooks. A URL may hold the receiver's token, and every reader of a ledger can read its

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Changing a webhook's URL or secret, without losing the events that wait for delivery.</content>
 public sealed partial class Webhooks

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Events that a receiver refuses while accepting others.</content>
 public sealed partial class Webhooks

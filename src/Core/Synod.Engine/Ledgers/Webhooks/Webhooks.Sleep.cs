@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <content>Webhooks of ledgers that may sleep, that is, be closed while they are idle.</content>
 public sealed partial class Webhooks

@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
 
 /// <summary>
 /// Manages the webhooks of a service's ledgers: their definitions, delivery progress and failed events. It sends no requests itself. All of

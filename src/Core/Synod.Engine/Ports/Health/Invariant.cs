@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Asserts conditions that can be false only if the program has a bug.</summary>
 internal static class Invariant

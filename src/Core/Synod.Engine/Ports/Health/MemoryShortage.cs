@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Records that a shard has run out of memory. A block may then be only half applied to its state or its index, so neither is used again

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Decides when a shard that has run out of memory is loaded again: after a growing pause, and once the heap has room for the state that it

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Tracks which background tasks failed in their latest run, for the status and the log. The caller chooses a key for each task. Any thread

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The work that a process does in the background (docs/operate/monitoring.md, "Background tasks").</summary>
 public enum BackgroundWork

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Publishes the metric <c>synod.background.trouble</c>, which is 1 for each background task that is failing and 0 for the others. Its

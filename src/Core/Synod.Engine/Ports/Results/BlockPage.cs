@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A block's bytes, and its signed checkpoint.</summary>
 /// <param name="Bytes">The block.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Each acceptor's stored record for one slot, which is one height of a shard's chain.</summary>
 /// <param name="Majority">How many acceptors must vote for a block to choose it.</param>

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A consortium as one of its members sees it.</summary>
 /// <param name="List">The member list; without addresses if this process only reads the ledger.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>A page of ledger deletions, read from one process's state of the ledger directory (the list of ledgers).</summary>
 /// <param name="Origin">The name of the directory's log. Positions in logs with different names cannot be compared.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Matches a shard's prepared legs (its parts of cross-shard transactions, set aside but not yet posted) with the commands that commit

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A read replica that has registered its address with a ledger. The ledger stores it in a configuration entry on its chain.

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Finds the calendars of ledgers.</summary>
 public static class LedgerCalendars

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// A summary of the list of ledgers. A process needs it if the service lets idle ledgers sleep (closes them until they are used). It is

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Translates failures of stores into the service's exceptions, so that a gateway need not know about stores.</summary>
 internal static class ServiceAnswer

@@ -1,7 +1,7 @@
 using System.Reflection;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The status of a service, from the reports of its processes: one for a server, and one for each silo of a cluster.</summary>
 /// <param name="Processes">The processes, by name.</param>

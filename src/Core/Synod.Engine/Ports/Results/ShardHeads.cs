@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>The newest blocks of a service's shards.</summary>
 /// <param name="Now">The service's clock, before the shards were read.</param>

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// The conditions that are sent to a shard together with commands. The shard checks them each time it executes the commands. So a request

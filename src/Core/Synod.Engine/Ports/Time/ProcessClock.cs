@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Decides whether the wall clock can be trusted, and provides the time from which each shard of the process starts. It compares the wall

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Helpers for awaiting tasks without leaving the caller's task scheduler, such as that of a grain.</summary>
 internal static class SchedulerTask

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Computes a shard's ledger time, which stamps its blocks and decides expiries (docs/concepts/time.md). This time advances with the

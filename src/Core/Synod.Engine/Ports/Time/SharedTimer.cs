@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Aligns the periodic loops of a process, so that they wake at the same moments. This saves CPU time: waking the timer thread and a pool

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>Estimates the time that long work still needs.</summary>
 internal static class TimeLeft

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// The timeouts after which a slow response counts as a failure. Retry pauses, and timers that start a recovery, are defined elsewhere.
@@ -81,7 +81,7 @@ public static class Timeouts
 
     /// <summary>
     /// How long a CLI command's connection to a node may stay silent before it counts as broken. A silo derives its own limit from
-    /// <see cref="FailoverLimit"/> instead.
+    /// <see cref="Shards.FailoverLimit"/> instead.
     /// </summary>
     public static TimeSpan MachineSilence => Seconds(12);
 

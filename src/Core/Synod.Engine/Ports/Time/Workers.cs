@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Runs asynchronous work with limited concurrency. It does not use the thread pool, so the work stays on the caller's scheduler.

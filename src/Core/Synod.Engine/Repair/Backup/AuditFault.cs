@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>A fault that an audit or a backup has found in a chain, and its location.</summary>
 /// <param name="Height">The height of the faulty block; null if the fault does not belong to a particular block.</param>

@@ -1,6 +1,8 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// The view of a store that an audit or a backup reads: its acceptors' votes, and the checkpoints to compare them with. It is the same for

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Copies a shard's chain block by block, as for a backup; a subclass stores the blocks. Each block is verified by executing it again. All

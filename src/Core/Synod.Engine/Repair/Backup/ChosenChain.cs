@@ -1,7 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Reads a shard's committed (chosen) blocks directly from its acceptors' votes, without a leader and without writing, for audits and

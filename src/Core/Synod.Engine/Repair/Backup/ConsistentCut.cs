@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Makes the copies of a ledger's shards consistent with each other. Shards are copied at different moments, so one copy may have a step of

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Repair;
 
 /// <summary>
 /// Collects the erasures of metadata that a chain records (docs/operate/erasure.md), so that they can be applied to blocks that were copied

@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Signs the checkpoints of a shard's blocks, and builds the records that the shard's index stores for each block. The records must be

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// For each large block that a shard has read, caches its outline: the byte ranges of the block's parts (<see cref="BlockOutline"/>). A

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>One shard's blocks in the process-wide block cache. A block can be found by its height, or by one of its entries.</summary>
 internal sealed class CachedBlocks(BlockCache cache, TimeProvider time)

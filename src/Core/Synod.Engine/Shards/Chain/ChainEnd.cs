@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Estimates the length of a chain by exponential search. Use the result only to report progress: it is too low if a slot is missing or a

@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Reads the acceptors' votes on a chain's slots in order, and reads ahead while the caller executes the blocks.</summary>
 /// <param name="first">The first slot.</param>

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Builds a shard's index by replaying the acceptors' votes, without becoming the shard's leader or standby.</summary>
 internal static class ChainReplay

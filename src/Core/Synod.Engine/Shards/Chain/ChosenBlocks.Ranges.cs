@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Reads ranges of consecutive blocks, with one request for each range. A range read only fills the cache. If it fails, the reader requests

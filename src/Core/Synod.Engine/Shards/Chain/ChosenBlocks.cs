@@ -1,6 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Reads chosen (committed) blocks back from the acceptors, and caches them. No majority is needed: the index has the hash of each chosen

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Classifies commands for an overloaded process: which ones it must still accept, and which ones it may drop.</summary>
 internal static class CommandPriority

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Collects a block's corrections (<see cref="Correction"/>): the index records that make totals by date count a posting at its effective

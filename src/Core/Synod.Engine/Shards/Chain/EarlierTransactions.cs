@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Loads the facts about earlier transactions that are needed to execute commands, such as whether an id is already used. A shard keeps

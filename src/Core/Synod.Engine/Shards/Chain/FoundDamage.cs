@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Records the damaged blocks and the index damage that reads of a shard have found.</summary>
 /// <param name="generation">

@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Hashes the chosen blocks of a range of slots in the background, one batch ahead of their execution.</summary>
 /// <param name="state">The state before the range.</param>

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Reference counting for the shards of an index. It counts the <see cref="ShardChain"/> objects that use each shard, and closes the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Decides which blocks must have their checkpoint stored in the index. Storing all would be wasteful: for a block with one payment, the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// An index lookup for the commands of the next block, made early, while the current block was not in the index yet. It is still valid,

@@ -1,6 +1,6 @@
 using Synod.Consensus;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Finds a slot's chosen block when the responding acceptors show no majority for it, for example because one acceptor is down. Each block

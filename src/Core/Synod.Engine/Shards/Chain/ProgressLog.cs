@@ -1,7 +1,8 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Logs the progress of long work, with the time left at its recent speed. Short work logs nothing.</summary>
 /// <param name="work">The beginning of a line, such as <c>Replaying bank/0</c>.</param>

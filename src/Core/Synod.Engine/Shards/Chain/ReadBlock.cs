@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>A chosen block as it was read back, or a part of it.</summary>
 /// <param name="Row">The block's row in the index.</param>

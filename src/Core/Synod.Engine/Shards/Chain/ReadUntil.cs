@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Says how far a catch-up reads the chain from the acceptors. It reads in ranges of slots, one request each.</summary>
 internal enum ReadUntil

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// During an outage of the index's blob storage, separates the commands whose history (earlier transactions) can still be read from those

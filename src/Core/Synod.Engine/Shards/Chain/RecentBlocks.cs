@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Keeps a shard's newest blocks and their checkpoints in memory, to serve a read replica that is nearly caught up. Reading each block back

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Reports the chain's memory to the process's <see cref="StateMemory"/>, and frees the state when the heap is full

@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Support for an <see cref="ISharedIndex"/>. Other processes also append to such an index, and its blob storage may lose blocks.

@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Applies a shard's chosen blocks in order, and holds the result: the state in memory, the index on disk, and the signed checkpoints. At a

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
-/// The configuration entry in which each shard stores the newest term, a fencing number, of its ledger's <see cref="IdRegister"/>. That
+/// The configuration entry in which each shard stores the newest term, a fencing number, of its ledger's <c>IdRegister</c>. That
 /// register keeps transaction ids unique across shards, and each new register begins a higher term. A shard refuses new ids that were
 /// registered in an older term (docs/reference/formats.md, "Entry").
 /// </summary>

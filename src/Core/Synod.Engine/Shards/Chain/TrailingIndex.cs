@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Wraps a shard's index so that blocks are appended in the background, while the shard's loop produces the next block. A read first waits

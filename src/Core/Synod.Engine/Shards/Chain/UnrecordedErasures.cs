@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using Synod.Consensus;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Handles erased metadata whose erasure records were lost because a restore cut off the end of the chain. Read replicas and mirrors learn

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>Distinguishes failures that are caused by one ledger's damaged votes from failures of the process or its store.</summary>
 /// <remarks>

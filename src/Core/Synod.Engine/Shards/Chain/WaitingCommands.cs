@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Commands that one caller submitted together, and their results so far. The shard's loop takes them in order. The caller may give up at

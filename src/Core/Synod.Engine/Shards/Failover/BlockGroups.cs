@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Gathers a shard's small blocks, so that one call pushes many to its standby. A group that never fills is never pushed: the standby reads

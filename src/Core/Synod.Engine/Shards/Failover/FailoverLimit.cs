@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The default and the bounds of the failover timeout (<c>--failover-after</c>): how long a silo may be silent before it is demoted.

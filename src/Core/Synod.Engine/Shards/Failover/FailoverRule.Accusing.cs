@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Rule 1: a silo demotes a leader that is silent for the timeout, or refuses connections.</content>
 internal sealed partial class FailoverRule

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Rule 4: a silo that cannot reach a majority of the acceptors is "left out", which means that it gets no shards. Such a silo may not be

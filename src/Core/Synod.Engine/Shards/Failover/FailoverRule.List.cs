@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Rule 3: the list of demoted silos has at most half of the silos, so that the others can carry the load.</content>
 internal sealed partial class FailoverRule

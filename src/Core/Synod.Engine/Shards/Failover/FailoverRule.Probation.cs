@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Rule 5: a demoted silo returns after a probation, in which it must be healthy and reach all leaders. A starting silo serves a short

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Prevents demotions during an outage of the storage that all silos share. A leader whose write hangs would step down if other silos

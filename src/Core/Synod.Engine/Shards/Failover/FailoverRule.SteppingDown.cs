@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Rule 2: a silo demotes itself if it cannot lead well, and the others can.</content>
 internal sealed partial class FailoverRule

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Rule 6: the timeout grows under load. If this silo is short of CPU time, the others probably are too, and a failover would only add

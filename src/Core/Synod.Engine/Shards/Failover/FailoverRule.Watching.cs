@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Chooses the silos that get heartbeats. Neighbours always do: in a small cluster all other silos, and in a large one four on the

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Decides for one silo which silos are demoted, and so lead no shard. Not thread-safe.</summary>
 /// <remarks>

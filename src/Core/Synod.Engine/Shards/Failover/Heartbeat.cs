@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>The message that a silo regularly sends to the silos that it watches. The response is a heartbeat too.</summary>
 /// <param name="List">The newest list of demoted silos that the sender knows.</param>

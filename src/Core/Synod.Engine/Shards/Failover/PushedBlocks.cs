@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The blocks that a leader has pushed to a standby, by height. All standbys of a process share the memory for them. A block that does not

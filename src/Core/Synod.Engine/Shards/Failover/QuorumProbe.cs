@@ -1,4 +1,7 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Measures how long this silo has been unable to reach a majority of the acceptors, even if it leads no shard. Not thread-safe.

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Recovers from a lack of memory as a leader does: the standby drops the shard's state, and reloads it once there is room.

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Arranges the silos of a large cluster in a ring, on which each silo exchanges heartbeats with its neighbours. The order is that of the

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Searches a shard's accounts by text or metadata, for one page. Metadata is stored in blocks and is slow to read, so the Bloom filters in

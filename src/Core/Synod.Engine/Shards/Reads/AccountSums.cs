@@ -1,9 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
-/// Adds up the accounts of one shard, for <see cref="SumAccounts"/> (docs/internals/cross-shard.md, "Sums"). Current sums come from the
+/// Adds up the accounts of one shard, for <c>SumAccounts</c> (docs/internals/cross-shard.md, "Sums"). Current sums come from the
 /// totals in memory. Past sums need an index lookup for each account, and are cached. Large sums run one at a time, so memory stays small
 /// regardless of the number of accounts and of concurrent callers.
 /// </summary>

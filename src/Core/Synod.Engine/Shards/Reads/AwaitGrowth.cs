@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Waits until a shard has more than <paramref name="Size"/> entries. The result is false if the wait times out.</summary>
 /// <param name="Size">The number of entries that the caller already knows.</param>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Finds the effect of events on the balances of their accounts. It reads an account's statement once for all of its events, and asks the

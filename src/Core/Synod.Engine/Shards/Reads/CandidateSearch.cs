@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Finds the newest entries before a position that may meet one condition of a search.</summary>
 /// <param name="before">The position. It never grows from one call to the next.</param>

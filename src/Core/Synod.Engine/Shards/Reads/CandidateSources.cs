@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>Builds a <see cref="CandidateSource"/> for each condition of a filter that needs no scan of the chain.</summary>
 /// <param name="shard">The shard that is searched.</param>

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>The entries that a list by effective date has yet to scan.</summary>
 /// <param name="Shard">The shard that is read.</param>

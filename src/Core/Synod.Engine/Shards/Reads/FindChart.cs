@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Reads a shard's chart of accounts, with strong consistency.</summary>
 internal sealed record FindChart : ShardQuestion<Chart>

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Finds the position from which a restored copy has written a chain itself. The entries before it are the original's. The result is 0 in

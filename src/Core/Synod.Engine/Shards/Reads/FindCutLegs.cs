@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Finds the cross-shard transactions that a sum over all shards counts only in part, so that the sum can be corrected

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Returns those of the given accounts whose normal side is debit. An account that does not exist yet counts if the chart of accounts would

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Reads what the router needs from one shard before it starts a batch of cross-shard transactions: the asset of each leg (the shard's part

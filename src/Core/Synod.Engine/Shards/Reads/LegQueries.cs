@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Lists a participant's unmarked legs from its local state. See <see cref="PreparedLegs.List"/>.</summary>
 /// <param name="Accounts">Only the legs of these accounts; null for all.</param>

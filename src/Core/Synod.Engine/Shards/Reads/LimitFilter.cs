@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>Selects the accounts of a shard that have used at least a given percentage of one of their debit limits.</summary>
 internal sealed class LimitFilter

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Lists ledgers from the ledger directory, sorted by name. The query reads local state, so for a strong read the caller must first confirm

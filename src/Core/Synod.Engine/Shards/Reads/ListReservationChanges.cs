@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Asks a coordinator shard which of its pending transactions with a participant were captured in part or have ended. The pages together

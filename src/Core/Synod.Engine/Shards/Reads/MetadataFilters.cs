@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// An in-memory cache with a Bloom filter (<see cref="TrigramFilter"/>) for each account whose metadata a search has read. Each filter

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Finds the reference of the original transaction behind a refund or a capture (a partial posting of a pending transaction). It follows

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Ends a page that has spent a second reading blocks, so that the caller gets a cursor instead of a timeout. A page may always read 128

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Reads the log name (origin) and the encoded last block header of a shard that has ended because its ledger is being deleted.

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Reads a shard's events in chain order, from the shard's local state. Events are read from the stored chain and not queued, so a slow or

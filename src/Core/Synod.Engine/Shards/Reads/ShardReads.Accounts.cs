@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Accounts, now and as of a block or a time.</content>
 internal sealed partial class ShardReads

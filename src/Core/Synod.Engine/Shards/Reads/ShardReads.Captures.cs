@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Reads the captures of a pending transaction, which each post a part of it, and the amounts that remain. Each capture links to the

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>Checkpoints. Only some are stored (<see cref="KeptCheckpoints"/>), and the others are signed on demand.</content>
 internal sealed partial class ShardReads

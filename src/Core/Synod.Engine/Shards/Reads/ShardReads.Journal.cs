@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Reads the journal, a report of the posted transactions that this shard has decided, the oldest effective date first.</content>
 internal sealed partial class ShardReads

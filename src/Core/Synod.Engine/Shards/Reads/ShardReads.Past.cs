@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Reads by effective date. Most postings are effective when they are recorded ("undated"). For a posting with another effective date

@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Proofs: receipts of entries, and the entries that record balances.</content>
 internal sealed partial class ShardReads

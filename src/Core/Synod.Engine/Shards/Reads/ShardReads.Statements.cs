@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Statements of accounts, in either direction, with the details of their lines' transactions.</content>
 internal sealed partial class ShardReads

@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Checks whether a reader has seen entries that the shard has since lost. Each recovery with data loss begins a new timeline, so a

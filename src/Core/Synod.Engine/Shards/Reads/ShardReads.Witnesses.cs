@@ -1,7 +1,8 @@
 using System.Text;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Checkpoints for witnesses, and receipts with their cosignatures.</content>
 internal sealed partial class ShardReads

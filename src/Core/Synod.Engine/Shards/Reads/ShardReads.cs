@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Serves a shard's reads, concurrently with the loop that writes its blocks. A read combines three sources: the in-memory state between

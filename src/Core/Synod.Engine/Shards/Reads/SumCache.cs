@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Caches the results of recent queries for past sums, and evicts the least recently used. It holds at most 100 results. A result can have

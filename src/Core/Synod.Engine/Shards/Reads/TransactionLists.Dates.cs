@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>Finds the candidates for a list of transactions that is sorted by effective date.</content>
 internal sealed partial class TransactionLists

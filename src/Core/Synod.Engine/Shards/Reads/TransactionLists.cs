@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Lists a shard's transactions, newest first, by time of recording or by effective date. It takes candidates from a

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>Wakes a sleeping shard so that it does its background work, and completes once the shard has recovered its state.</summary>
 /// <param name="SignerKey">

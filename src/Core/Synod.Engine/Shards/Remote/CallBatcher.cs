@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>The limits of batched calls.</summary>
 public static class CallBatcher

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Sends commands to a remote shard, and sends them again if no response arrives (docs/internals/orleans.md, "Resent commands").

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Detects that the acceptors have lost a shard's newest blocks, by comparing a new leader's recovered chain with the last signed

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Raises a health warning when a leader falls behind with its timed work, such as expiring grants and pending transactions. Only the

@@ -1,9 +1,11 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
+using Synod.Engine.Votes;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
-/// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<see cref="MemberRole"/>), or by
+/// How a shard gets its blocks: as a leader (<see cref="PaxosRole"/>), as a member of a consortium (<c>MemberRole</c>), or by
 /// replication on a read replica (<see cref="ReplicaRole"/>). A shard's role never changes. Any thread may call a role while its loop runs.
 /// </summary>
 internal interface IShardRole

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Keeps the ledger time, the clock that stamps a shard's blocks, for the shard's leader. It starts a <see cref="ShardClock"/> from the

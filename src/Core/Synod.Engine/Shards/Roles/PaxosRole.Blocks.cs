@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Shards;
 
 /// <content>One iteration of the leader's loop, and the speculative execution of the next block while the acceptors vote.</content>
 internal sealed partial class PaxosRole

@@ -1,8 +1,9 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <content>
 /// Writes the blocks that change the signing key or the acceptors, or that begin a new timeline after a recovery with data loss.

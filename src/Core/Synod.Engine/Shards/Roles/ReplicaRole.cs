@@ -1,6 +1,7 @@
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// The role of a shard on a read replica (docs/operate/followers.md). It runs no loop: the replication code stores the source's blocks and

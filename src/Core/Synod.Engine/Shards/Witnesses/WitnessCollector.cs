@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Collects cosignatures for a shard that this process leads (docs/operate/witnesses.md, "Monitor witnesses"). Witnesses are independent

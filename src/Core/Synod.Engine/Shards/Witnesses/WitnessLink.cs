@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Net;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Asks one witness to cosign one shard's checkpoints, by the C2SP tlog-witness protocol. It makes one request at a time.

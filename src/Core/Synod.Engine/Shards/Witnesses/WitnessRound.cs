@@ -1,6 +1,6 @@
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Shards;
 
 /// <summary>A checkpoint that is offered to the witnesses, and their cosignatures so far. Only its collector's loop changes it.</summary>
 /// <param name="policy">The witness policy, which says whose cosignatures make a quorum.</param>

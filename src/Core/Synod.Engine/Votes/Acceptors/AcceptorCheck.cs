@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Checks which of a store's current acceptors answer, and judges whether the ledgers would survive the loss of one more acceptor.

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>One acceptor's record of a slot. The state is null if it is missing or damaged.</summary>
 internal sealed record AcceptorRecord(ISlotStore Votes, SlotState? State, SlotVersion Version, bool IsDamaged)

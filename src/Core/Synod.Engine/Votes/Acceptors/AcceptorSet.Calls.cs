@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <content>Sends one request to the acceptors, with a timeout for each.</content>
 internal sealed partial class AcceptorSet

@@ -1,7 +1,8 @@
 using System.Runtime.CompilerServices;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// A set of Paxos acceptors for one shard. A request goes to all of them in parallel, and most calls return as soon as a majority agrees or

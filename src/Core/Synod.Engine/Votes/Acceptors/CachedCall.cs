@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Shares one query among many callers. Its answer is cached for a second, and no second query starts while one is running.

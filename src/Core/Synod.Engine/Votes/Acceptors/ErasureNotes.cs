@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>A stored reminder that an erasure of metadata did not reach one acceptor in one slot, and must be repeated there.</summary>
 /// <param name="Store">
@@ -15,7 +16,7 @@ namespace Synod.Runtime;
 internal sealed record MissedErasure(string Store, string Ledger, int Shard, ulong Slot, int[] Positions, int Acceptor);
 
 /// <summary>
-/// Stores and lists the <see cref="MissedErasure"/> records, so that <see cref="ErasureRepair"/> can finish those erasures later. Each
+/// Stores and lists the <see cref="MissedErasure"/> records, so that <c>ErasureRepair</c> can finish those erasures later. Each
 /// record is a <see cref="StoreNote"/> on a majority of the acceptors (docs/reference/formats.md, "Missed votes"). The methods throw
 /// <see cref="NoQuorumException"/> if too few acceptors answer.
 /// </summary>

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>A stored reminder that some acceptor may lack votes of a sleeping ledger, so that repair must check that ledger.</summary>
 /// <param name="Name">The name under which the reminder is stored.</param>

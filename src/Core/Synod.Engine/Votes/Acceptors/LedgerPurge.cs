@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Destroys the blocks of a deleted ledger, by overwriting each vote on each acceptor with a stub: a fixed value that rejects every

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>Creates the exception for a request to an acceptor that has timed out.</summary>
 internal static class NoAnswer

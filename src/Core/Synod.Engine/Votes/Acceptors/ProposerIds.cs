@@ -1,7 +1,8 @@
 using System.Buffers.Binary;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>The ids that make the ballots of different Paxos proposers distinct.</summary>
 internal static class ProposerIds

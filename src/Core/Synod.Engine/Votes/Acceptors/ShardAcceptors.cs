@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Finds the set of acceptors that decides a given slot of a chain, since a store's acceptors can change while the chain grows

@@ -1,6 +1,7 @@
 using System.Globalization;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <content>
 /// The progress of a change of the acceptors. The process that copies the blocks publishes it in the store as a <see cref="CopyNote"/>, and

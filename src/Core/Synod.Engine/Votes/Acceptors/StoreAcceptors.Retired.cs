@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <content>
 /// The handling of retired acceptors, which a change has removed from the store. Their files may still hold the metadata of old blocks, so

@@ -1,12 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Gives access to a store's acceptors, and lets an operator add, replace or remove them. It caches the store's <see cref="AcceptorPlan"/>,
-/// the record of the current acceptors and of any change in progress. This class only requests a change, and <see cref="AcceptorChange"/>
+/// the record of the current acceptors and of any change in progress. This class only requests a change, and <c>AcceptorChange</c>
 /// carries it out. Each kind of store has a subclass. It is thread-safe.
 /// </summary>
 /// <param name="store">The store's id: 32 hex digits.</param>

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Reads and writes, by majority, the small rows that each acceptor stores in addition to its votes. Most serve sleeping ledgers

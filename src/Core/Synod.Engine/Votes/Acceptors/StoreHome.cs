@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Reads from a store's primary storage account (its "home") for callers that can continue with their cached value while that account is

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// A Paxos acceptor for one shard that keeps its state in an <see cref="ISlotStore"/>. It applies the rules of <see cref="SlotAcceptor"/>,

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Overwrites every slot of a deleted ledger on one acceptor, whatever the slot holds, with a stub: a fixed value that rejects every

@@ -1,4 +1,4 @@
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Tracks, for one chain, the slots in which each acceptor is known to have stored its vote, so that repair needs to read only the other

@@ -1,7 +1,8 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Erases metadata from the votes for chosen blocks (docs/internals/acceptors.md). Each block gets another round of Paxos, which finds the

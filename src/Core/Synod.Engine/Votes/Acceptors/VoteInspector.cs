@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Shows operators what each acceptor has promised or voted for in one slot. It needs neither a leader nor a majority, and writes nothing.

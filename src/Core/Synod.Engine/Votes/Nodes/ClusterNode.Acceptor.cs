@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <content>This node's acceptor, and its part in a change of the acceptors.</content>
 public sealed partial class ClusterNode

@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Runs the first start of a node with an empty data directory. It determines which store the node belongs to, and the node's position in

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// One acceptor's progress as far as this node knows it: for each shard, a <see cref="VoteMark"/> for the newest record that the acceptor

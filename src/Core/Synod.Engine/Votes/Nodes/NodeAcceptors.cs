@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// The acceptors of a store that is kept on cluster nodes, as any process reaches them over the network. There is no shared storage for the

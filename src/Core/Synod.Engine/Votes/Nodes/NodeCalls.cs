@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Votes;
 
 /// <summary>The answer of one node, or why there is none.</summary>
 /// <param name="Number">The number of the node's acceptor, or the node's position in the configured list of nodes.</param>

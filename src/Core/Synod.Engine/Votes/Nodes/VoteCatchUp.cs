@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Fetches the votes that this node's acceptor missed while it was down or unreachable. Without this, the blocks from that time would

@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Votes;
 
 /// <summary>Slots of a shard in which an acceptor may lack its vote.</summary>
 /// <param name="First">The first slot.</param>

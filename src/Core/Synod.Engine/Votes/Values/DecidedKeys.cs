@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Stores the document of API keys as a <see cref="ReplicatedValue"/>, so that a majority of acceptors decides each change.

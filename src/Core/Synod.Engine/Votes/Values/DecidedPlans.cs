@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Reads and writes a store's plan (the record of its acceptors), for a store that keeps the plan on those acceptors themselves. Each

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>Runs further Paxos rounds in slots that are already decided. Erasure and repair use this to rewrite votes safely.</summary>
 internal static class DecidedSlots

@@ -1,6 +1,7 @@
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>Sends a request to the nodes or storage accounts of a set of acceptors, and waits only for a majority.</summary>
 public static class MajorityAnswers

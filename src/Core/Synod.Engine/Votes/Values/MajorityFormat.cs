@@ -1,4 +1,6 @@
-namespace Synod.Runtime;
+using Synod.Engine.Ports;
+
+namespace Synod.Engine.Votes;
 
 /// <summary>
 /// Reads and raises the store format (the number that says which versions can open a store), for a store in which each acceptor records

@@ -1,7 +1,8 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <content>
 /// Lets the value serve as an append-only log, such as the log of changes to the API keys. Readers of a log need every version, and not

@@ -1,9 +1,10 @@
 using System.Buffers.Binary;
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Ports;
 using Synod.Proofs;
 
-namespace Synod.Runtime;
+namespace Synod.Engine.Votes;
 
 /// <summary>A version of a <see cref="ReplicatedValue"/>.</summary>
 /// <param name="Number">Its number, from 1; 0 before the first one.</param>

@@ -1,7 +1,7 @@
 using Synod.Client;
+using Synod.Engine.Ports;
 using Synod.Grains;
 using Synod.Ledger;
-using Synod.Runtime;
 
 namespace Synod.Orleans;
 

@@ -10,7 +10,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// Serializes any <see cref="ShardQuestion"/>, which is a query to a shard. It writes the record's type name, and then the constructor's
-/// arguments, each as its declared type. It deserializes only query types of Synod.Runtime.
+/// arguments, each as its declared type. It deserializes only query types of Synod.Engine.
 /// </summary>
 /// <remarks>
 /// Trailing arguments that have their default values are not sent. So an older silo, which knows fewer parameters, refuses a query only if

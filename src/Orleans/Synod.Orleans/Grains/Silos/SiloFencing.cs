@@ -4,9 +4,9 @@ using Microsoft.Extensions.Options;
 namespace Synod.Grains;
 
 /// <summary>
-/// Runs the silo's <see cref="Runtime.Fencing"/>, which asks the read replicas whether one was promoted to replace this cluster. The silo's
-/// shards take no command until the first check is over. If a replica was promoted, the silo stops, unless it also hosts an application's
-/// grains.
+/// Runs the silo's <see cref="Engine.Hosts.Fencing"/>, which asks the read replicas whether one was promoted to replace this cluster. The
+/// silo's shards take no command until the first check is over. If a replica was promoted, the silo stops, unless it also hosts an
+/// application's grains.
 /// </summary>
 internal sealed class SiloFencing
 {

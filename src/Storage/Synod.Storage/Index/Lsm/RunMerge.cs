@@ -104,7 +104,7 @@ internal sealed class RunCursor(RunFile run, long first, long end, int rotation)
     public long Records => end - first;
 
     /// <summary>Reads the records up to the last whose key's high half is at most <paramref name="high"/>.</summary>
-    /// <exception cref="Runtime.CorruptRecordException">A page is damaged.</exception>
+    /// <exception cref="Engine.Ports.CorruptRecordException">A page is damaged.</exception>
     public void LoadUpTo(ulong high)
     {
         while (_next < _end && (_from == _to || _records[_to - 1].Key.High <= high))
