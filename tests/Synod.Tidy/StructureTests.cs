@@ -3,52 +3,48 @@ using System.Xml.Linq;
 
 namespace Synod.Tidy;
 
-/// <summary>The arrows of docs/internals/architecture.md point down, and the documents point at things that exist.</summary>
+/// <summary>The references in the picture of src/README.md point down, and the documents point at things that exist.</summary>
 public class StructureTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Synod.Consensus"] = [],
         ["Synod.Proofs"] = [],
         ["Synod.Ledger"] = ["Synod.Proofs"],
-        ["Synod.Runtime"] = ["Synod.Consensus", "Synod.Ledger"],
-        ["Synod.Hosting"] = ["Synod.Runtime"],
-        ["Synod.Index"] = ["Synod.Hosting", "Synod.Runtime"],
-        ["Synod.Storage.AzureTables"] = ["Synod.Hosting", "Synod.Runtime", "Synod.Storage.AzureTables.Connection", "Synod.Storage.Tables"],
+        ["Synod.Consensus"] = [],
+        ["Synod.Contracts"] = ["Synod.Ledger"],
+        ["Synod.Engine"] = ["Synod.Consensus", "Synod.Contracts"],
+        ["Synod.Hosting"] = ["Synod.Engine"],
+        ["Synod.Storage"] = ["Synod.Hosting"],
+        ["Synod.Storage.Postgres"] = ["Synod.Storage"],
+        ["Synod.Storage.AzureTables"] = ["Synod.Storage", "Synod.Storage.AzureTables.Connection"],
         ["Synod.Storage.AzureTables.Connection"] = [],
-        ["Synod.Storage.Memory"] = ["Synod.Hosting", "Synod.Runtime"],
-        ["Synod.Storage.Postgres"] = ["Synod.Storage.Tables"],
-        ["Synod.Storage.Sqlite"] = ["Synod.Hosting", "Synod.Index", "Synod.Runtime"],
-        ["Synod.Storage.Tables"] = ["Synod.Hosting", "Synod.Runtime", "Synod.Storage.Sqlite"],
-        ["Synod.Gateway"] = ["Synod.Client", "Synod.Runtime"],
+        ["Synod.Client"] = ["Synod.Ledger"],
+        ["Synod.Gateway"] = ["Synod.Client", "Synod.Engine"],
         ["Synod.Server.Shared"] = ["Synod.Gateway", "Synod.Hosting"],
-        ["Synod.Server.Previews"] = ["Synod.Gateway", "Synod.Import"],
-        ["Synod.Server"] =
-        [
-            "Synod.Gateway", "Synod.Hosting", "Synod.Server.Previews", "Synod.Server.Shared", "Synod.Storage.AzureTables",
-            "Synod.Storage.Postgres", "Synod.Storage.Sqlite",
-        ],
-        ["Synod.Grains.Abstractions"] = ["Synod.Client", "Synod.Runtime"],
-        ["Synod.Grains"] = ["Synod.Grains.Abstractions"],
-        ["Synod.Orleans"] = ["Synod.Grains", "Synod.Hosting", "Synod.Storage.Sqlite"],
+        ["Synod.Import"] = ["Synod.Gateway"],
+        ["Synod.Grains.Abstractions"] = ["Synod.Client", "Synod.Contracts"],
+        ["Synod.Orleans.Client"] = ["Synod.Grains.Abstractions", "Synod.Storage.AzureTables.Connection"],
+        ["Synod.Orleans"] = ["Synod.Grains.Abstractions", "Synod.Storage"],
         ["Synod.Orleans.AzureTables"] = ["Synod.Orleans", "Synod.Storage.AzureTables"],
-        ["Synod.Orleans.Client"] = ["Synod.Client", "Synod.Grains.Abstractions", "Synod.Storage.AzureTables.Connection"],
-        ["Synod.Orleans.Gateway"] = ["Synod.Gateway", "Synod.Orleans"],
         ["Synod.Orleans.Postgres"] = ["Synod.Orleans", "Synod.Storage.Postgres"],
-        ["Synod.Orleans.Testing"] = ["Synod.Orleans.Gateway", "Synod.Storage.Memory"],
-        ["Synod.Silo"] = ["Synod.Orleans.Host", "Synod.Server.Previews"],
-        ["Synod.Orleans.Host"] =
-            ["Synod.Gateway", "Synod.Orleans.AzureTables", "Synod.Orleans.Gateway", "Synod.Orleans.Postgres", "Synod.Server.Shared"],
-        ["Synod.Client"] = ["Synod.Ledger", "Synod.Proofs"],
-        ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Hosting", "Synod.Storage.Sqlite"],
-        ["Synod.Testing"] = ["Synod.Gateway", "Synod.Storage.Memory"],
+        ["Synod.Orleans.Gateway"] = ["Synod.Gateway", "Synod.Orleans"],
+        ["Synod.Orleans.Host"] = ["Synod.Orleans.AzureTables", "Synod.Orleans.Gateway", "Synod.Orleans.Postgres", "Synod.Server.Shared"],
+        ["Synod.Orleans.Testing"] = ["Synod.Orleans.Gateway"],
+        ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Storage"],
+        ["Synod.Testing"] = ["Synod.Gateway", "Synod.Hosting"],
         ["Synod.AppHosting"] = [],
-        ["Synod.Import"] = ["Synod.Ledger"],
-        ["Synod.Cli"] = ["Synod.Client", "Synod.Import", "Synod.Server", "Synod.Silo", "Synod.Storage.AzureTables", "Synod.Storage.Sqlite"],
+        ["Synod.Server"] = ["Synod.Import", "Synod.Server.Shared", "Synod.Storage.AzureTables", "Synod.Storage.Postgres"],
+        ["Synod.Silo"] = ["Synod.Import", "Synod.Orleans.Host"],
+        ["Synod.Cli"] = ["Synod.Server", "Synod.Silo"],
     };
 
+    // From the bottom up. The programs are directly in src.
+    private static readonly string[] Folders = ["src/Core", "src/Storage", "src/Api", "src/Orleans", "src/Apps", "src"];
+
     private static readonly string[] PartsOfHost =
-        ["src/Orleans/Synod.Orleans.Host/Synod.Orleans.Host.csproj", "src/Api/Synod.Server.Shared/Synod.Server.Shared.csproj"];
+    [
+        "src/Orleans/Synod.Orleans.Host/Synod.Orleans.Host.csproj", "src/Api/Synod.Server.Shared/Synod.Server.Shared.csproj",
+    ];
 
     private static IEnumerable<string> Projects =>
         Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal));
@@ -67,11 +63,45 @@ public class StructureTests
         Assert.All(actual, project => Assert.Equal(Allowed[project.Key].Order(), project.Value));
     }
 
+    [Fact]
+    public void References_never_point_to_a_higher_folder()
+    {
+        Assert.DoesNotContain(Allowed.Keys, project => HeightOf(project) < 0);
+        Assert.All(Allowed, project => Assert.DoesNotContain(project.Value, used => HeightOf(used) > HeightOf(project.Key)));
+    }
+
+    [Theory]
+    [InlineData("Synod.Client")]
+    [InlineData("Synod.Grains.Abstractions")]
+    [InlineData("Synod.Orleans.Client")]
+    public void A_client_app_gets_no_engine(string package) =>
+        Assert.Empty(ReachedFrom(package).Intersect(["Synod.Engine", "Synod.Consensus"]));
+
+    [Fact]
+    public void The_map_names_every_project()
+    {
+        var picture = Repository.Read("src/README.md").Split("```")[1];
+
+        Assert.All(Allowed.Keys, project => Assert.Matches($@"(?m)(^ +|, ){Regex.Escape(project["Synod.".Length..])}(,|  |$)", picture));
+    }
+
+    // NuGet ignores build targets of another name. These keep signing keys out of an application's output.
+    [Fact]
+    public void The_targets_for_applications_have_the_name_of_their_package()
+    {
+        var project = XDocument.Parse(Repository.Read(Repository.FolderOf("Synod.Storage") + "Synod.Storage.csproj"));
+        var packed = project.Descendants("None").Single(item => item.Attribute("PackagePath")?.Value == "buildTransitive/");
+
+        Assert.Empty(project.Descendants("PackageId").Concat(project.Descendants("AssemblyName")));
+        Assert.Equal("Synod.Storage.targets", packed.Attribute("Include")!.Value);
+    }
+
     [Theory]
     [InlineData("Synod.Consensus")]
     [InlineData("Synod.Proofs")]
     [InlineData("Synod.Ledger")]
-    [InlineData("Synod.Runtime")]
+    [InlineData("Synod.Contracts")]
+    [InlineData("Synod.Engine")]
     public void Pure_projects_are_deterministic_and_carry_no_packages_but_logging_Ed25519_and_time_zones(string name)
     {
         var project = XDocument.Parse(Repository.Read($"{Repository.FolderOf(name)}{name}.csproj"));
@@ -123,14 +153,18 @@ public class StructureTests
     [Fact]
     public void Every_project_has_its_tests()
     {
-        // A folder of tests has the name of the project under test, or its namespace, whichever test project it is in.
+        // A test project, a folder in one, or a namespace of tests has the name of the project under test.
         var tested = Repository.Files.Where(f => Regex.IsMatch(f, @"^tests/.*Tests\.cs$")).SelectMany(f => new[]
         {
             "Synod." + f.Split('/')[2],
+            f.Split('/')[1].Replace(".Tests", "", StringComparison.Ordinal),
             Regex.Match(Repository.Read(f), @"^namespace ([\w.]+)\.Tests;", RegexOptions.Multiline).Groups[1].Value,
         });
 
-        Assert.Subset(tested.ToHashSet(), Allowed.Keys.ToHashSet());
+        // The engine's tests cover the contracts, which only the engine fills.
+        var projects = Allowed.Keys.Select(name => name == "Synod.Contracts" ? "Synod.Engine" : name);
+
+        Assert.Subset(tested.ToHashSet(), projects.ToHashSet());
     }
 
     [Fact]
@@ -168,6 +202,10 @@ public class StructureTests
 
         Assert.Empty(broken);
     }
+
+    private static int HeightOf(string project) => Array.IndexOf(Folders, Repository.FolderOf(project)[..^$"/{project}/".Length]);
+
+    private static IEnumerable<string> ReachedFrom(string project) => Allowed[project].SelectMany(ReachedFrom).Prepend(project);
 
     private static IEnumerable<string> PackagesBroughtBy(IEnumerable<string> projects) => projects
         .Select(f => XDocument.Parse(Repository.Read(f)))

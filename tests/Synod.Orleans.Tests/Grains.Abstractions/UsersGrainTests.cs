@@ -82,7 +82,11 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
     {
         var inner = new Engine.Ports.NoQuorumException([new Engine.Ports.StoreException("The disk is full.")]);
         var why = new Runtime.OutcomeUnknownException("No answer.", inner);
-        var storedBefore = Box<Runtime.CommandResult>.Save(hosts.BareState, new Runtime.CommandResult.Failed(why));
+
+        // Version 1.10 had the engine's exceptions in another namespace and assembly, so the state names types that do not exist.
+        var storedBefore = Box<Runtime.CommandResult>.Save(hosts.BareState, new Runtime.CommandResult.Failed(why))
+            .Replace("Synod.Engine.Ports", "Synod.Runtime", StringComparison.Ordinal)
+            .Replace("Synod.Engine", "Synod.Runtime", StringComparison.Ordinal);
 
         var back = Assert.IsType<Runtime.CommandResult.Failed>(Load(hosts.State, typeof(Runtime.CommandResult), storedBefore));
 

@@ -72,7 +72,7 @@ public class UseSynodTests
         var restored = assets.RootElement.GetProperty("libraries").EnumerateObject().Select(package => package.Name).ToArray();
 
         Assert.Contains(restored, package => package.StartsWith("Azure.Data.Tables/", StringComparison.Ordinal));
-        Assert.All(restored, package => Assert.DoesNotMatch(@"(?i)sqlite|KeyVault|Storage\.Blobs|Synod\.Hosting", package));
+        Assert.All(restored, package => Assert.DoesNotMatch(@"(?i)sqlite|KeyVault|Storage\.Blobs|Synod\.(Hosting|Engine)", package));
     }
 
     [Fact]
