@@ -38,7 +38,7 @@ public sealed partial class LedgerShards
             // The retry failed. Those commands keep their results, and the results of the others must still be returned.
         }
 
-        return results;
+        return BatchOrder.FailBehindFailures(commands, results);
     }
 
     private ValueTask<IReadOnlyList<CommandResult>> SubmitInOneTermAsync(

@@ -231,15 +231,16 @@ public sealed partial class LedgerShards(
             throw;
         }
 
-        var results = await RunAsync(commands, routes, ids, across).WaitAsync(cancellationToken);
-        return (results, BatchOrder.FindOvertaken(commands, results, across.ContainsKey));
+        var hasWaited = new bool[commands.Count];
+        var results = await RunAsync(commands, routes, ids, across, hasWaited).WaitAsync(cancellationToken);
+        return (results, BatchOrder.FindOvertaken(commands, results, i => across.ContainsKey(i) || hasWaited[i]));
     }
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
     // up.
     private async Task<CommandResult[]> RunAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, ClaimedIds? ids,
-        IReadOnlyDictionary<int, CrossShardTransaction> across)
+        IReadOnlyDictionary<int, CrossShardTransaction> across, bool[] hasWaited)
     {
         var results = new CommandResult[commands.Count];
         var routed = new List<int>?[shards.Count];
@@ -257,7 +258,7 @@ public sealed partial class LedgerShards(
 
         await Task.WhenAll(Enumerable.Range(0, shards.Count)
             .Where(shard => routed[shard] is not null)
-            .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.Validity ?? default, results))
+            .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.Validity ?? default, results, hasWaited))
             .Concat(across.Select(async a => results[a.Key] = await RunAsync(a.Value, commands[a.Key]))));
         if (ids is not null)
         {
@@ -267,8 +268,9 @@ public sealed partial class LedgerShards(
         return results;
     }
 
+    // Sets hasWaited for each command that a prepared leg has blocked. Such a command loses its place in the order of its shard.
     private async Task SubmitToAsync(
-        IShard shard, List<int> indexes, IReadOnlyList<Command> commands, Validity validity, CommandResult[] results)
+        IShard shard, List<int> indexes, IReadOnlyList<Command> commands, Validity validity, CommandResult[] results, bool[] hasWaited)
     {
         var answers = await shard.SubmitAsync([.. indexes.Select(i => commands[i])], validity, CancellationToken.None);
         _across.Follower.Follow(shard, indexes.Select((index, i) => (commands[index], answers[i])));
@@ -278,6 +280,7 @@ public sealed partial class LedgerShards(
             var result = answers[i];
             if (result is CommandResult.Refused refused)
             {
+                hasWaited[index] = refused.Why.MayPass;
                 result = await ReconsiderAsync(shard, command, validity, refused);
                 _across.Follower.Follow(shard, [(command, result)]);
             }

@@ -170,6 +170,39 @@ public class RefusedBatchTests
     }
 
     [Fact]
+    public async Task Payments_of_a_mixed_batch_keep_their_order_while_the_first_waits()
+    {
+        await using var bank = await StartWithTermAsync();
+        var (a, b, c) = (On(0, 1), On(0, 2), On(0, 3));
+        var go = new TaskCompletionSource();
+        bank.Shards[1].Before = command => command is DecideTransaction ? go.Task : Task.CompletedTask;
+        var wage = bank.SubmitAsync(Pay("wage", null, (On(1, 0), a, 5)));
+        await PassAsync(1);
+        Command[] mixed = [Pay("first", null, (a, b, 5)), Pay("second", null, (b, c, 5)), Machine.Open("other", Overdraft.None)];
+
+        var batch = bank.Ledger.SubmitAsync(mixed, default).AsTask();
+        await PassAsync(1);
+        go.SetResult();
+        await wage;
+
+        Assert.All(await batch, result => Assert.IsType<CommandResult.Done>(result));
+    }
+
+    [Fact]
+    public async Task A_payment_is_not_refused_if_the_one_that_funds_it_has_failed()
+    {
+        await using var bank = await StartWithTermAsync();
+        bank.Shards[1].Before = command => command is PrepareTransaction
+            ? throw new UnavailableException(UnavailableReason.NoQuorum, "It is cut off.")
+            : Task.CompletedTask;
+        var wages = Pay("wages", null, (On(0, 0), On(0, 1), 5), (On(0, 0), On(1, 1), 5));
+
+        var cost = await CostAsync(bank, [wages, Pay("rent", null, (On(0, 1), On(0, 2), 5)), Pay("other", null, (On(2, 1), On(2, 2), 5))]);
+
+        Assert.Equal([Unavailable, Unavailable, Poor], cost.Results);
+    }
+
+    [Fact]
     public async Task A_check_on_a_participant_counts_money_once()
     {
         await using var bank = await StartWithTermAsync();

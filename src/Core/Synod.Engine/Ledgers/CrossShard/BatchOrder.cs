@@ -11,7 +11,7 @@ internal static class BatchOrder
     /// <param name="commands">The batch.</param>
     /// <param name="results">The result of each command.</param>
     /// <param name="isAcross">
-    /// Whether the command at an index spanned several shards. Single-shard commands keep their order among themselves.
+    /// Whether the command at an index spanned several shards, or waited for one that did. All others keep their order among themselves.
     /// </param>
     /// <returns>The indexes of the commands to retry, in order.</returns>
     public static IReadOnlyList<int> FindOvertaken(
@@ -47,6 +47,38 @@ internal static class BatchOrder
         }
 
         return overtaken;
+    }
+
+    /// <summary>
+    /// Replaces each refusal that an earlier, failed command might have prevented with a failure. A caller resends failed commands but not
+    /// refused ones, and would otherwise make the first payment and drop the one that it funds.
+    /// </summary>
+    public static IReadOnlyList<CommandResult> FailBehindFailures(IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results)
+    {
+        if (results is CommandResults { HasRefusals: false } || !results.Any(result => result is CommandResult.Failed))
+        {
+            return results;
+        }
+
+        CommandResult[] final = [.. results];
+        var ofFailed = new HashSet<string>(StringComparer.Ordinal);
+        var notOpened = new HashSet<string>(StringComparer.Ordinal);
+        for (var i = 0; i < final.Length; i++)
+        {
+            if (final[i] is CommandResult.Refused refused && MayDependOnOrder(refused))
+            {
+                var causes = refused.Why.Code == RefusalCode.AccountNotFound ? notOpened : ofFailed;
+                final[i] = IdsIn(commands[i]).Any(causes.Contains) ? Contention.GivenUp(refused.Why) : refused;
+            }
+
+            if (final[i] is CommandResult.Failed)
+            {
+                ofFailed.UnionWith(IdsIn(commands[i]));
+                notOpened.UnionWith(commands[i] is OpenAccount open ? [open.Id.Value] : []);
+            }
+        }
+
+        return final;
     }
 
     /// <summary>
