@@ -1,4 +1,4 @@
-// Builds the manual's site in artifacts/site/html. See docs/internals/site.md.
+// Builds the manual's site in artifacts/site/html. See site/README.md.
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -7,7 +7,7 @@ on:
 permissions:
   contents: read
 
-# Everything stays with the workflow's run. Nothing is published until the owner has chosen a licence (docs/internals/releasing.md).
+# Everything stays with the workflow's run. Nothing is published until the owner has chosen a licence (CONTRIBUTING.md).
 jobs:
   programs:
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-# Publishes the manual on GitHub Pages (docs/internals/site.md). This workflow has not yet run.
+# Publishes the manual on GitHub Pages (site/README.md). This workflow has not yet run.
 name: site
 
 on:

@@ -42,7 +42,7 @@ public partial class QuoteTests
     {
         var source = Repository.Files
             .Where(f => f.EndsWith(".cs", StringComparison.Ordinal)).Select(f => Flat(Repository.Read(f))).ToArray();
-        var quotes = Code().Matches(Repository.Read("docs/internals/changing.md")).Select(match => Flat(match.Groups[1].Value)).ToArray();
+        var quotes = Code().Matches(Repository.Read("src/CHANGING.md")).Select(match => Flat(match.Groups[1].Value)).ToArray();
 
         Assert.NotEmpty(quotes);
         Assert.All(quotes, quote => Assert.Contains(source, file => file.Contains(quote, StringComparison.Ordinal)));

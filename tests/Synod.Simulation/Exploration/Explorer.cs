@@ -13,7 +13,7 @@ internal sealed record SceneStart(SlotWorld World, params Request[] Late);
 /// <param name="Violation">A broken rule, and the requests that lead to it; null for none.</param>
 public sealed record SceneResult(string Name, int States, string? Violation);
 
-/// <summary>Tries every order in which a scene's requests can arrive, within bounds (docs/internals/testing.md, "The explorer").</summary>
+/// <summary>Tries every order in which a scene's requests can arrive, within bounds (../README.md, "The explorer").</summary>
 /// <remarks>
 /// By default, one process goes on until it ends, and its requests arrive in the order of their sending. Any other step is a deviation.
 /// States with fewer deviations come first, so each is expanded once, and a violation has the simplest story.
