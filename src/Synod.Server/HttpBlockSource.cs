@@ -118,7 +118,7 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
         request.Headers.Authorization = source.Key is null ? null : new AuthenticationHeaderValue("Bearer", source.Key);
         if (own is not null)
         {
-            request.Headers.Add(FollowerEndpoints.AddressHeader, own);
+            request.Headers.Add(ReplicaEndpoints.AddressHeader, own);
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -143,7 +143,7 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
 
     private async Task NoteAccessAsync(string path, HttpResponseMessage answer, byte[] body)
     {
-        if (answer.Headers.Contains(FollowerEndpoints.UnregisteredHeader))
+        if (answer.Headers.Contains(ReplicaEndpoints.UnregisteredHeader))
         {
             _isUnregistered = true;
         }

@@ -7,7 +7,7 @@ namespace Synod.Server;
 /// for a source, or once all sources have asked for one. Its key for a source may read it, unless that source refuses the key.
 /// </summary>
 [SuppressMessage("Reliability", "CA1001", Justification = "No wait handle of the semaphore is used.")]
-internal sealed class InheritedLock(AccessControl access, FollowerDirectory directory, IReadOnlyList<FollowedService> sources)
+internal sealed class InheritedLock(AccessControl access, ReplicaDirectory directory, IReadOnlyList<FollowedService> sources)
 {
     private readonly SemaphoreSlim _changing = new(1);
 

@@ -28,7 +28,7 @@ public sealed class SynodServer : IAsyncDisposable
     private Store? _store;
 
     // Null without --follow.
-    private FollowerHost? _follower;
+    private ReplicaHost? _follower;
 
     // Both null without --member-port.
     private MemberNetwork? _network;
@@ -243,7 +243,7 @@ public sealed class SynodServer : IAsyncDisposable
     {
         var own = options.PublicUrl is { } url ? [url] : Addresses;
         var isNew = DirectoryStore.CheckIsNew(options.Data, options.MustExist);
-        _follower = await FollowerHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILoggerFactory>());
+        _follower = await ReplicaHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILoggerFactory>());
         if (isNew)
         {
             await _output.WriteLineAsync(Store.CreationNotice);

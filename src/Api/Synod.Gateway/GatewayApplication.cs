@@ -120,7 +120,7 @@ public static class GatewayApplication
         WebhookEndpoints.Map(api);
         BlockEndpoints.Map(api);
         TileEndpoints.Map(api);
-        FollowerEndpoints.MapBlocks(api);
+        ReplicaEndpoints.MapBlocks(api);
         if (!isGuest)
         {
             KeyEndpoints.Map(api);
@@ -137,7 +137,7 @@ public static class GatewayApplication
         {
             StatusEndpoints.Map(all);
             StatusEndpoints.MapFormat(api);
-            FollowerEndpoints.MapSuccession(all);
+            ReplicaEndpoints.MapSuccession(all);
             CallerEndpoints.Map(all);
             MapPages(all, app.Services);
             DocumentEndpoint.Map(all);

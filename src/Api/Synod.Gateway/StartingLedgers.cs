@@ -46,7 +46,7 @@ public sealed class StartingLedgers : ILedgerService
     public ServiceRole? Role => (_opened ?? _watched)?.Role;
 
     /// <inheritdoc/>
-    public IReadOnlyList<FollowerAnswer> Followers => _opened?.Followers ?? [];
+    public IReadOnlyList<ReplicaReport> Followers => _opened?.Followers ?? [];
 
     /// <inheritdoc/>
     public bool? IsFollowing => _opened?.IsFollowing;
@@ -163,7 +163,7 @@ public sealed class StartingLedgers : ILedgerService
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
-        LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) =>
+        LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) =>
         Ledgers.ListFollowersAsync(ledger, list, cancellationToken);
 
     /// <inheritdoc/>

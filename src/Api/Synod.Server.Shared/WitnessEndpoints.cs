@@ -21,7 +21,7 @@ internal static class WitnessEndpoints
 
     /// <param name="routes">The application.</param>
     /// <param name="find">Returns the witness; null until the copy is read.</param>
-    public static void Map(IEndpointRouteBuilder routes, Func<FollowerWitness?> find)
+    public static void Map(IEndpointRouteBuilder routes, Func<ReplicaWitness?> find)
     {
         var group = routes.MapGroup(Prefix).ExcludeFromDescription().WithMetadata(
             new OperationDoc { Id = "Witness", Tag = "Witness", Summary = "Cosigns checkpoints", IsLocal = true });
@@ -31,7 +31,7 @@ internal static class WitnessEndpoints
             "/{hash}/checkpoint", async (string hash) => Of(find() is { } witness ? await witness.ShowCheckpointAsync(hash) : Starting));
     }
 
-    private static async Task<WitnessAnswer> AddAsync(FollowerWitness witness, HttpRequest request)
+    private static async Task<WitnessAnswer> AddAsync(ReplicaWitness witness, HttpRequest request)
     {
         using var limit = new CancellationTokenSource(Timeouts.Witness);
         try

@@ -7,7 +7,7 @@ using Synod.Grains;
 
 namespace Synod.Orleans;
 
-/// <summary>Hosts <see cref="IApiGrain"/>. Its class is private for the reason given at <see cref="FrontClasses"/>.</summary>
+/// <summary>Hosts <see cref="IApiGrain"/>. Its class is private for the reason given at <see cref="RouterClasses"/>.</summary>
 internal static class ApiGrains
 {
     public static void AddApiGrain(this ISiloBuilder silo, Func<IServiceProvider, GatewayPipeline> gateway)
@@ -19,7 +19,7 @@ internal static class ApiGrains
     [GrainType("synod.api")]
     private sealed class ApiGrain(
         GatewayPipeline gateway, ClusterPorts ports, KeylessCalls keyless, AwaitDeclarations? declarations = null)
-        : FrontGrain, IApiGrain
+        : RouterGrain, IApiGrain
     {
         public async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {

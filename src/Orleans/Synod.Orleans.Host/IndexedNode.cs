@@ -21,7 +21,7 @@ internal sealed class IndexedNode(NodeStore machines, Storage.Sqlite.SqliteShard
 
     public override IStoreFormat Format => machines;
 
-    public override MendingPorts Mending => machines.Mending(index);
+    public override RepairPorts Mending => machines.Mending(index);
 
     public override IBackupNote BackupNote => new Storage.Sqlite.BackupNoteFile(machines.Root);
 

@@ -110,7 +110,7 @@ internal sealed class SynodSilo : IAsyncDisposable
     }
 
     /// <summary>The node that options with <see cref="SiloOptions.Machines"/> stand for.</summary>
-    /// <exception cref="MachineRefusedException">This node's address or port cannot be derived.</exception>
+    /// <exception cref="NodeRefusedException">This node's address or port cannot be derived.</exception>
     public static NodeLocation LocationOf(SiloOptions options)
     {
         var machines = options.Machines ?? throw new ArgumentException("The options name no machines.", nameof(options));

@@ -73,7 +73,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
                 table.TableServiceClient = account;
                 table.TableName = MemberRow.TableName;
             });
-            PatientMembership.AddTo(silo.Services, $"'{account.Uri.AbsoluteUri.TrimEnd('/')}', table {MemberRow.TableName}");
+            RetryingMembership.AddTo(silo.Services, $"'{account.Uri.AbsoluteUri.TrimEnd('/')}', table {MemberRow.TableName}");
         }
 
         silo.ReadShardsBeforeReplacing();

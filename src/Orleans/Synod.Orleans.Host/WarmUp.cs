@@ -36,7 +36,7 @@ internal static class WarmUp
         string parent, bool onNodes, Serializer serializer, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Timeouts.Rehearsal);
+        limit.CancelAfter(Timeouts.WarmUpLoad);
         try
         {
             var stop = limit.Token;

@@ -45,7 +45,7 @@ public abstract class Store : IAsyncDisposable
     public virtual ICheckpointLog? Checkpoints => null;
 
     /// <summary>The ports for repairing the votes; null for a store that is not repaired.</summary>
-    public virtual MendingPorts? Mending => null;
+    public virtual RepairPorts? Mending => null;
 
     /// <summary>Warnings about the store, for operators. They are logged at the start, and read for each report of the status.</summary>
     public virtual IReadOnlyList<string> Warnings => [];
@@ -84,7 +84,7 @@ public abstract class Store : IAsyncDisposable
         new(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
-            Followers = new HttpFollowerProbe(),
+            Followers = new HttpReplicaProbe(),
             Format = Format,
             Mending = Mending,
             Warnings = () => AllWarnings,

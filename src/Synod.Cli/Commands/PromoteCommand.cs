@@ -43,7 +43,7 @@ internal static class PromoteCommand
         {
             data, key, lost, maxFormat,
         };
-        var setback = new SetbackOptions();
+        var setback = new DataLossOptions();
         setback.AddTo(command);
         return command.Does(options, async session =>
         {
@@ -51,7 +51,7 @@ internal static class PromoteCommand
             var isLost = session.Get(lost);
             var original = session.Get(key);
             _ = setback.Given(session);
-            if (!FollowerDirectory.IsAt(path) && File.Exists(Path.Combine(path, "synod.json")))
+            if (!ReplicaDirectory.IsAt(path) && File.Exists(Path.Combine(path, "synod.json")))
             {
                 PromoteServer(session, setback, path, hasKeyOption: isLost || original is not null);
             }
@@ -66,7 +66,7 @@ internal static class PromoteCommand
         });
     }
 
-    private static void PromoteServer(CommandSession session, SetbackOptions setback, string path, bool hasKeyOption)
+    private static void PromoteServer(CommandSession session, DataLossOptions setback, string path, bool hasKeyOption)
     {
         if (hasKeyOption)
         {
@@ -88,22 +88,22 @@ internal static class PromoteCommand
         session.Output.Result(
             new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine(
                 $"'{path}' is promoted, and now replaces the original service."));
-        SetbackOptions.Announce(session, begun);
+        DataLossOptions.Announce(session, begun);
         if (begun is not null)
         {
             session.Output.Note(RevokeAgain);
         }
     }
 
-    private static async Task PromoteFollowerAsync(CommandSession session, SetbackOptions setback, string path, string? original)
+    private static async Task PromoteFollowerAsync(CommandSession session, DataLossOptions setback, string path, string? original)
     {
-        if (!FollowerDirectory.IsAt(path))
+        if (!ReplicaDirectory.IsAt(path))
         {
             throw CliException.Usage($"'{path}' is not the data directory of a read replica or a server.");
         }
 
         var format = SqliteStoreDirectory.ReadFormat(path);
-        await using var directory = await FollowerDirectory.OpenOrCreateAsync(path, session.Host.Clock);
+        await using var directory = await ReplicaDirectory.OpenOrCreateAsync(path, session.Host.Clock);
         FormatOptions.NoteRaise(session, format);
         var (heads, origin, begun) = await WithFollowerAsync(directory, session.Host.Clock, async follower =>
         {
@@ -133,7 +133,7 @@ internal static class PromoteCommand
         directory.Promote(origin.Prefix, begun ?? origin.Timeline);
         Print(session, heads);
         session.Output.Note(access);
-        SetbackOptions.Announce(session, begun);
+        DataLossOptions.Announce(session, begun);
     }
 
     /// <summary>A shard without a block starts again. That is a danger under its old origin, and a warning in a new timeline.</summary>
@@ -157,7 +157,7 @@ internal static class PromoteCommand
     }
 
     private static async Task<List<(string Text, string Advice)>> FindDangersAsync(
-        CommandSession session, FollowerDirectory directory, LedgerName[] kept)
+        CommandSession session, ReplicaDirectory directory, LedgerName[] kept)
     {
         foreach (var evidence in directory.Evidence)
         {
@@ -168,8 +168,8 @@ internal static class PromoteCommand
         foreach (var source in directory.ReadSources())
         {
             // An application answers only the first question.
-            if (await NewerFollowers.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
-                && (await NewerFollowers.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
+            if (await NewerReplicas.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
+                && (await NewerReplicas.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
             {
                 dangers.Add((
                     $"The source {source} is still serving, and any writes that it accepts from now on will be lost.",
@@ -185,9 +185,9 @@ internal static class PromoteCommand
         return dangers;
     }
 
-    private static async Task<T> WithFollowerAsync<T>(FollowerDirectory directory, TimeProvider clock, Func<Follower, Task<T>> use)
+    private static async Task<T> WithFollowerAsync<T>(ReplicaDirectory directory, TimeProvider clock, Func<ReadReplica, Task<T>> use)
     {
-        var follower = new Follower(directory.PortsFor([], clock), [], new ShardOptions(), NullLoggerFactory.Instance);
+        var follower = new ReadReplica(directory.PortsFor([], clock), [], new ShardOptions(), NullLoggerFactory.Instance);
         try
         {
             await follower.LoadAsync();

@@ -13,7 +13,7 @@ internal static class PromotedLock
     public static async Task<string> WriteAsync(string path, CancellationToken cancellationToken)
     {
         var keys = new AccessFile(path);
-        if (FollowerDirectory.MayHaveLockedSource(path))
+        if (ReplicaDirectory.MayHaveLockedSource(path))
         {
             await AccessLock.SetAsync(keys, AccessKeys.AwaitingFirstKey, cancellationToken);
         }

@@ -44,7 +44,7 @@ internal static class RestoreCommand
         scope.AddTo(command);
         var silo = new SiloSettings();
         silo.OfMachine.ToList().ForEach(command.Add);
-        var setback = new SetbackOptions();
+        var setback = new DataLossOptions();
         setback.AddTo(command);
         return command.Does(options, async session =>
         {
@@ -91,7 +91,7 @@ internal static class RestoreCommand
 
     private static void WriteNotes(CommandSession session, Timeline? begun, string access, IEnumerable<string> damage)
     {
-        SetbackOptions.Announce(session, begun);
+        DataLossOptions.Announce(session, begun);
         session.Output.Note(access);
         damage.ToList().ForEach(found => session.Output.Note("Warning: " + found));
     }
@@ -110,7 +110,7 @@ internal static class RestoreCommand
 
     /// <summary>Asks the read replicas, and returns the timeline that a replacement begins; null if it stays in the backup's.</summary>
     private static async Task<Timeline?> DecideAsync(
-        CommandSession session, SetbackOptions setback, BackupAudit audit, OriginalKey original)
+        CommandSession session, DataLossOptions setback, BackupAudit audit, OriginalKey original)
     {
         var run = audit.Run;
         var dangers = new List<(string, string)>();
@@ -118,7 +118,7 @@ internal static class RestoreCommand
         {
             using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
             var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)?.Signer;
-            foreach (var (text, isProved) in await new NewerFollowers(run, signer, session.Host.Clock).FindAsync(session.Cancel))
+            foreach (var (text, isProved) in await new NewerReplicas(run, signer, session.Host.Clock).FindAsync(session.Cancel))
             {
                 if (isProved)
                 {

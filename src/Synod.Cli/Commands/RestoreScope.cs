@@ -32,7 +32,7 @@ internal sealed class RestoreScope
         Array.ForEach<Option>([_cut, _until, _ledgers, _places.S3Endpoint, _places.Addressing, _places.Blobs], command.Add);
     }
 
-    public RestoreSource Open(CommandSession session, bool isReplacement, SetbackOptions setback)
+    public RestoreSource Open(CommandSession session, bool isReplacement, DataLossOptions setback)
     {
         if (isReplacement && session.Has(_ledgers))
         {
@@ -72,7 +72,7 @@ internal sealed class RestoreScope
 
     /// <summary>Audits and cuts the backup. The ends are null without <c>--until</c>.</summary>
     public async Task<(BackupAudit Audit, List<RestoredEnd>? Ends)> AuditAsync(
-        CommandSession session, RestoreSource source, ScratchFiles scratch, bool isReplacement, SetbackOptions setback)
+        CommandSession session, RestoreSource source, ScratchFiles scratch, bool isReplacement, DataLossOptions setback)
     {
         if (isReplacement && source.IsPartial && !setback.IsAfterLoss(session))
         {

@@ -71,7 +71,7 @@ internal static class CommandRunner
             return output.Fail(ExitCode.VerificationFailed, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or ServerStartException
-            or KeyFileException or StoreDirectoryException or TableStoreException or SiloStartException or MachineRefusedException)
+            or KeyFileException or StoreDirectoryException or TableStoreException or SiloStartException or NodeRefusedException)
         {
             return output.Fail(ExitCode.Usage, exception.Message);
         }

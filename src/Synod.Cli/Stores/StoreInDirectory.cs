@@ -13,9 +13,9 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
 
     public override string KeysPath => new AccessFile(path).Path;
 
-    public override bool IsReplica => FollowerDirectory.IsAt(path);
+    public override bool IsReplica => ReplicaDirectory.IsAt(path);
 
-    public override bool MayHaveLockedSource => FollowerDirectory.MayHaveLockedSource(path);
+    public override bool MayHaveLockedSource => ReplicaDirectory.MayHaveLockedSource(path);
 
     public override IReadOnlyList<string> MemberKeyPaths => [.. MemberFiles.ListKeys(path).Where(file => IsBelow(path, file))];
 

@@ -17,7 +17,7 @@ internal abstract class StoreLocation
 
     public virtual bool IsReplica => false;
 
-    /// <inheritdoc cref="FollowerDirectory.MayHaveLockedSource"/>
+    /// <inheritdoc cref="ReplicaDirectory.MayHaveLockedSource"/>
     public virtual bool MayHaveLockedSource => false;
 
     /// <summary>The key files with which the store takes part in consortiums.</summary>

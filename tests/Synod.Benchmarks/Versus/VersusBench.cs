@@ -112,7 +112,7 @@ internal sealed class VersusBench : IAsyncDisposable
     private async Task<Build> StartFollowedAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
     {
         var server = await StartServerAsync(program, plan, cancellationToken);
-        var directory = Keep(BenchDirectory.Create(plan.FollowerDirectory ?? plan.Directory, mayBeInMemory: true)).Root;
+        var directory = Keep(BenchDirectory.Create(plan.ReplicaDirectory ?? plan.Directory, mayBeInMemory: true)).Root;
         var follower = await BenchFollower.StartAsync(program, server.Address.Url, directory, cancellationToken);
         _cleanUp.Push(follower.DisposeAsync);
         return server with { Name = program + ", with a follower", Follower = follower };

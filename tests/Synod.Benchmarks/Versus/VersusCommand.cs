@@ -52,7 +52,7 @@ internal static class VersusCommand
                 HasIndexBlobs = parsed.GetValue(blobs),
                 HasGrants = parsed.GetValue(grants) || parsed.GetValue(many),
                 HasManyGrants = parsed.GetValue(many),
-                FollowerDirectory = parsed.GetValue(copies),
+                ReplicaDirectory = parsed.GetValue(copies),
             };
             if (plan.Problem() is { } problem)
             {

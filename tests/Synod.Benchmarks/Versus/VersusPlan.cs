@@ -22,7 +22,7 @@ internal sealed record VersusPlan(
     public bool HasFollowers { get; init; }
 
     /// <summary>The parent of the followers' directories; null for that of the servers'.</summary>
-    public string? FollowerDirectory { get; init; }
+    public string? ReplicaDirectory { get; init; }
 
     /// <summary>True if each silo is measured twice: with a local index, and with one in blobs.</summary>
     public bool HasIndexBlobs { get; init; }

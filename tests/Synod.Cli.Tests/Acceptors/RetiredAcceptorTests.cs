@@ -166,7 +166,7 @@ public sealed class RetiredAcceptorTests : IDisposable
     [Fact]
     public async Task A_change_of_a_follower_says_that_it_waits_for_the_promotion()
     {
-        await (await FollowerDirectory.OpenOrCreateAsync(_scratch.Data, TimeProvider.System)).DisposeAsync();
+        await (await ReplicaDirectory.OpenOrCreateAsync(_scratch.Data, TimeProvider.System)).DisposeAsync();
 
         var added = await ChangeAsync($"add --at {_scratch["disk2"]} --at {_scratch["disk3"]}");
 

@@ -27,7 +27,7 @@ public sealed partial class AdviceTests
     [Trait("Tier", "Long")]
     public async Task Advice_on_a_change_that_a_read_replica_cannot_make_withdraws_it()
     {
-        await (await FollowerDirectory.OpenOrCreateAsync(Data, TimeProvider.System)).DisposeAsync();
+        await (await ReplicaDirectory.OpenOrCreateAsync(Data, TimeProvider.System)).DisposeAsync();
         var added = Ok(await CliRun.Of(["acceptors", "add", "--at", _scratch["2"], "--at", _scratch["3"], .. Location]));
 
         var cancelled = await FollowAsync(added.Error, "acceptors cancel", "--json");

@@ -367,7 +367,7 @@ public sealed class KeyLogTests
         await Simulated.RunUntilIdleAsync();
         store[3].BeforeWrite = works;
 
-        var ports = MendingPorts.Of(acceptors, rig, new SeededEntropy(9), Simulated.Time);
+        var ports = RepairPorts.Of(acceptors, rig, new SeededEntropy(9), Simulated.Time);
         var mending = new VoteRepair(ports, () => server.Shards, NullLogger.Instance).RunAsync(stop.Token);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
 

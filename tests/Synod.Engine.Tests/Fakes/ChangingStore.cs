@@ -35,7 +35,7 @@ internal sealed class ChangingStore(int acceptors) : IAsyncDisposable
     {
         store ??= Open();
         var entropy = new SeededEntropy(_servers.Count + 1);
-        var repair = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time) with { ChecksRecords = false };
+        var repair = RepairPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time) with { ChecksRecords = false };
         var ports = new HostPorts(store, new FaultyShardIndex(), _signer, entropy, Simulated.Time, "test.example")
         {
             Mending = IsLikeTables ? repair : null,

@@ -4,7 +4,7 @@ using Synod.Proofs;
 namespace Synod.Engine.Tests;
 
 /// <summary>Keeps the first evidence of a follower, and no checkpoints.</summary>
-internal sealed class FollowerNotes : IFollowerNotes, ICosignedNotes
+internal sealed class FollowerNotes : IReplicaNotes, ICosignedNotes
 {
     public TaskCompletionSource<Discrepancy> First { get; } = new();
 

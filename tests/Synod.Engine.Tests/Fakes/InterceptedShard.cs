@@ -108,7 +108,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         await inner.ConfirmAsync(cancellationToken);
     }
 
-    public async ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
+    public async ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
     {
         await BeforeQuestion(question);
         if (question is FindEntryReceipt { Position: var position } && Lacks(position))

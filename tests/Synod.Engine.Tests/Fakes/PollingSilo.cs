@@ -23,7 +23,7 @@ public enum SiloFault
 }
 
 /// <summary>
-/// A silo's real <see cref="SleepKeeper"/>, with its own view of the cluster. One server runs the shards of all silos, and its own polls
+/// A silo's real <see cref="SleepLoop"/>, with its own view of the cluster. One server runs the shards of all silos, and its own polls
 /// find nothing. A shard's leader is the first silo from the ledger's number on that is not demoted.
 /// </summary>
 internal sealed class PollingSilo : ISleepPeers
@@ -40,7 +40,7 @@ internal sealed class PollingSilo : ISleepPeers
         (_all, _random) = (all, random);
         _watch = new AlarmWatch(new FilteredAlarms(store, Admit), options, new ProcessClock(Simulated.Time), Simulated.Time);
         var directory = server.Shards.First();
-        Keeper = new SleepKeeper(_watch, new SleepHost(
+        Keeper = new SleepLoop(_watch, new SleepHost(
             directory, () => directory.Census, () => server.Shards.Skip(1).Where(shard => Leads(shard.Key)), Leads, server.FindAsync,
             () => { }, ulong.MaxValue, NullLogger.Instance)
         {
@@ -49,7 +49,7 @@ internal sealed class PollingSilo : ISleepPeers
         });
     }
 
-    public SleepKeeper Keeper { get; }
+    public SleepLoop Keeper { get; }
 
     public SiloFault Fault { get; set; }
 

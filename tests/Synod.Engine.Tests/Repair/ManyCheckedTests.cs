@@ -14,7 +14,7 @@ public class ManyCheckedTests
         using var stop = new CancellationTokenSource();
         var (server, notes, lists) = (await machine.StartAsync(), new MemoryCheckNotes(), 0);
         await server.CreateLedgerAsync(Machine.Bank, Shards - 1, default);
-        var ports = new MendingPorts(() => [new RepairedAcceptor(1, machine.Stores[0])], notes, new SeededEntropy(1), Simulated.Time);
+        var ports = new RepairPorts(() => [new RepairedAcceptor(1, machine.Stores[0])], notes, new SeededEntropy(1), Simulated.Time);
 
         var running = new VoteRepair(ports, List, NullLogger.Instance).RunAsync(stop.Token);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(5));

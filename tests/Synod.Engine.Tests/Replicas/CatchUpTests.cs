@@ -22,7 +22,7 @@ public sealed class CatchUpTests : IAsyncDisposable
 
     // The first block of each request, and the height of the copy at that moment.
     private readonly List<(ulong From, ulong Height)> _asked = [];
-    private Follower _follower = null!;
+    private ReadReplica _follower = null!;
     private Task _running = Task.CompletedTask;
     private TimeSpan? _timeOfPage;
 
@@ -122,8 +122,8 @@ public sealed class CatchUpTests : IAsyncDisposable
         }
 
         var source = new Watched(this, new LyingSourceTests.Source(server, server, change));
-        _follower = new Follower(
-            new FollowerPorts(
+        _follower = new ReadReplica(
+            new ReplicaPorts(
                 [source], new BufferedVotes(_votes), new MemoryShardIndex(), _notes, _own, new SeededEntropy(1), Simulated.Time),
             TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default)), new ShardOptions(),
             NullLoggerFactory.Instance);

@@ -19,7 +19,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
     private readonly FollowerNotes _notes = new() { HasCaughtUp = false };
     private CancellationTokenSource _stop = new();
     private LocalLedgers _server = null!;
-    private Follower _follower = null!;
+    private ReadReplica _follower = null!;
     private Task _running = Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
@@ -176,12 +176,12 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
 
     private async Task FollowAsync(params Source[] sources)
     {
-        var ports = new FollowerPorts(sources, _votes, new MemoryShardIndex(), _notes, _own, new SeededEntropy(1), Simulated.Time)
+        var ports = new ReplicaPorts(sources, _votes, new MemoryShardIndex(), _notes, _own, new SeededEntropy(1), Simulated.Time)
         {
             MaxPolledShards = sources[0].Sleeps ? 1 : 64,
         };
         var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
-        _follower = new Follower(ports, trusted, new ShardOptions(), NullLoggerFactory.Instance);
+        _follower = new ReadReplica(ports, trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);
         await Simulated.AdvanceAsync(Moment);
@@ -232,7 +232,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
         {
             if (IsSlowToList)
             {
-                await Simulated.PassAsync(2 * OpenCopies.IdleTime);
+                await Simulated.PassAsync(2 * OpenReplicas.IdleTime);
             }
 
             var (page, next) = (await Up.ReadHeadPageAsync(after, 3, token)).Page(after, 2);

@@ -164,7 +164,7 @@ public class KnownFollowersTests
 
         Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
         Assert.Empty(fencing.Troubles);
-        Assert.Equal("http://a", Assert.Single(await server.ListFollowersAsync(Zoo, new ListFollowers(), default)).Address);
+        Assert.Equal("http://a", Assert.Single(await server.ListFollowersAsync(Zoo, new ListReplicas(), default)).Address);
 
         // A new replica is still known after its ledger has fallen asleep.
         Assert.True(await server.NoteFollowerAsync(Zoo, new NoteFollower("http://b"), readsAll: true, default));
@@ -223,7 +223,7 @@ public class KnownFollowersTests
         Assert.Contains("'bank' has the list", refusal.Message, StringComparison.Ordinal);
         Assert.Same(refusal, fencing.Blocked);
         Assert.False(fencing.Asked.IsCompleted);
-        await Assert.ThrowsAsync<UnavailableException>(() => server.ListFollowersAsync(Zoo, new ListFollowers(), default).AsTask());
+        await Assert.ThrowsAsync<UnavailableException>(() => server.ListFollowersAsync(Zoo, new ListReplicas(), default).AsTask());
 
         machine.Stores[0].FlipBit(BankShard, newest, -1);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
@@ -247,7 +247,7 @@ public class KnownFollowersTests
         var (store, entropy) = (StoreAcceptors.Fixed(machine.Stores), new SeededEntropy(99));
         var ports = new HostPorts(store, new FaultyShardIndex(), machine.Signer, entropy, Simulated.Time, machine.Origin)
         {
-            Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
+            Mending = RepairPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
             Followers = new SilentFollowers(),
         };
         await using var server = new LocalLedgers(ports, machine.Options, NullLoggerFactory.Instance);
@@ -345,11 +345,11 @@ public class KnownFollowersTests
     }
 
     private static async Task<string[]> ListAsync(LocalLedgers server, bool onlyRecent) =>
-        [.. (await server.AskAsync(Bank, new ListFollowers(onlyRecent), default)).Select(follower => follower.Address)];
+        [.. (await server.AskAsync(Bank, new ListReplicas(onlyRecent), default)).Select(follower => follower.Address)];
 
-    private sealed class SilentFollowers : IFollowerProbe
+    private sealed class SilentFollowers : IReplicaProbe
     {
-        public Task<FollowerAnswer> AskAsync(string address, CancellationToken cancellationToken) =>
-            Task.FromResult(new FollowerAnswer(address, null, null));
+        public Task<ReplicaReport> AskAsync(string address, CancellationToken cancellationToken) =>
+            Task.FromResult(new ReplicaReport(address, null, null));
     }
 }

@@ -90,8 +90,8 @@ public sealed class LyingSourceTests : IAsyncDisposable
         using var own = new TestSigner();
         using var stop = new CancellationTokenSource();
         var notes = new FollowerNotes();
-        var follower = new Follower(
-            new FollowerPorts(
+        var follower = new ReadReplica(
+            new ReplicaPorts(
                 [source], new MemorySlotStore(), new MemoryShardIndex(), notes, own, new SeededEntropy(1), Simulated.Time),
             trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();

@@ -17,7 +17,7 @@ public sealed class ManyFollowedTests : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TestSigner _own = new();
     private LocalLedgers _server = null!;
-    private Follower _follower = null!;
+    private ReadReplica _follower = null!;
     private Task _running = Task.CompletedTask;
 
     private bool IsCaughtUp => _follower.Heads.Select(head => head.Height).SequenceEqual(_server.Shards.Select(one => one.Status.Height));
@@ -145,10 +145,10 @@ public sealed class ManyFollowedTests : IAsyncDisposable
 
     private async Task FollowAsync(params Source[] sources)
     {
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             sources, new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), _own, new SeededEntropy(1), Simulated.Time);
         var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
-        _follower = new Follower(
+        _follower = new ReadReplica(
             ports with { MaxPolledShards = 1, MaxUncompared = Uncompared }, trusted, new(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);

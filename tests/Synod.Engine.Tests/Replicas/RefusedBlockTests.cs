@@ -53,7 +53,7 @@ public sealed class RefusedBlockTests : IAsyncDisposable
     }
 
     /// <returns>The replica, and the checkpoint of the newest block for witnesses.</returns>
-    private async Task<(Follower Follower, SignedNote Newest)> StartAsync(bool refuses)
+    private async Task<(ReadReplica Follower, SignedNote Newest)> StartAsync(bool refuses)
     {
         var server = await _machine.StartWithBankAsync();
         await server.SubmitOneAsync(Pay("paid", "world", "a", 1));
@@ -70,8 +70,9 @@ public sealed class RefusedBlockTests : IAsyncDisposable
             AfterAppend = () => accepted--,
         };
         var notes = new FollowerNotes();
-        var ports = new FollowerPorts([new Unreachable()], _machine.Stores[0], index, notes, _own, new SeededEntropy(1), Simulated.Time);
-        var follower = new Follower(ports with { Witness = ("witness", notes) }, trusted, new ShardOptions(), NullLoggerFactory.Instance);
+        var ports = new ReplicaPorts([new Unreachable()], _machine.Stores[0], index, notes, _own, new SeededEntropy(1), Simulated.Time);
+        var follower = new ReadReplica(
+            ports with { Witness = ("witness", notes) }, trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await follower.LoadAsync();
         return (follower, SignedNote.Compose(newest.ToText(), VerifierKey.For(newest.Origin, _machine.Signer.PublicKey), signature));
     }

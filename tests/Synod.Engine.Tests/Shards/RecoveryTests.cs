@@ -150,7 +150,7 @@ public class RecoveryTests
     [Fact]
     public async Task Only_new_blocks_of_another_leader_are_a_sign_of_a_rival()
     {
-        await using var machine = new Machine(acceptors: 3) { Options = new ShardOptions { WhenDeposed = WhenDeposed.WalkAgain } };
+        await using var machine = new Machine(acceptors: 3) { Options = new ShardOptions { WhenDeposed = WhenDeposed.Recover } };
         var first = await machine.StartWithBankAsync();
         var second = await machine.StartAsync();
 
@@ -168,7 +168,7 @@ public class RecoveryTests
     [Fact]
     public async Task In_a_cluster_a_deposed_leader_recovers_again_and_both_stay_right()
     {
-        await using var machine = new Machine(acceptors: 3) { Options = new ShardOptions { WhenDeposed = WhenDeposed.WalkAgain } };
+        await using var machine = new Machine(acceptors: 3) { Options = new ShardOptions { WhenDeposed = WhenDeposed.Recover } };
         var first = await machine.StartWithBankAsync();
         var second = await machine.StartAsync();
         for (var i = 0; i < 6; i++)

@@ -49,7 +49,7 @@ public sealed class BackgroundFailureTests : IDisposable
     }
 
     private static ClusterPorts Break(ClusterPorts ports) =>
-        ports with { Mending = new MendingPorts(() => [], new BrokenNotes(), ports.Entropy, ports.Time) };
+        ports with { Mending = new RepairPorts(() => [], new BrokenNotes(), ports.Entropy, ports.Time) };
 
     private async Task AssertReportsAsync(ILedgerService service)
     {

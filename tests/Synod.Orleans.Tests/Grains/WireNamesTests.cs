@@ -15,7 +15,7 @@ public class WireNamesTests
 
     private static readonly string[] Current =
     [
-        .. new[] { typeof(ShardQuestion), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
+        .. new[] { typeof(ShardQuery), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
             .SelectMany(type => Query(type).Concat(Conversions(type)).Concat(Aliased(type)).Concat(GrainType(type))),
         .. Reasons(),
@@ -56,13 +56,13 @@ public class WireNamesTests
     // A line for each parameter, since one with a default may be appended.
     private static IEnumerable<string> Query(Type type)
     {
-        if (!type.IsSubclassOf(typeof(ShardQuestion)) || type.IsAbstract)
+        if (!type.IsSubclassOf(typeof(ShardQuery)) || type.IsAbstract)
         {
             return [];
         }
 
         var question = type;
-        while (!question.IsGenericType || question.GetGenericTypeDefinition() != typeof(ShardQuestion<>))
+        while (!question.IsGenericType || question.GetGenericTypeDefinition() != typeof(ShardQuery<>))
         {
             question = question.BaseType!;
         }

@@ -105,7 +105,7 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
         var reply = await _app.Services.GetRequiredService<IGrainFactory>().GetGrain<IApiGrain>(0).SendAsync(call, default);
 
         Assert.Equal(429, reply.Status);
-        Assert.Equal($"{FrontCall.RetryAfterSeconds}", reply.RetryAfter);
+        Assert.Equal($"{RouterCall.RetryAfterSeconds}", reply.RetryAfter);
         Assert.Contains("urn:synod:problem:overloaded", Encoding.UTF8.GetString(reply.Body), StringComparison.Ordinal);
         await AssertOnlyPaidAsync(running);
     }
@@ -236,12 +236,12 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
 
         public async Task Invoke(IIncomingGrainCallContext context)
         {
-            if (context.Grain is FrontGrain && context.MethodName == "CancelRequestAsync")
+            if (context.Grain is RouterGrain && context.MethodName == "CancelRequestAsync")
             {
                 Interlocked.Increment(ref _cancellations);
             }
-            else if (_opened is { } opened && context.Grain is FrontGrain
-                && new FrontCall(context) is { Ledger: "bank", Kind: not CallKind.Unlimited and var kind })
+            else if (_opened is { } opened && context.Grain is RouterGrain
+                && new RouterCall(context) is { Ledger: "bank", Kind: not CallKind.Unlimited and var kind })
             {
                 Arrived.Enqueue(kind);
                 await opened.Task;

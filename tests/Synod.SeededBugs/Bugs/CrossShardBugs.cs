@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class CrossShardBugs
 {
     private const string Transaction = "Synod.Engine.CrossShardTransaction";
-    private const string Resolver = "Synod.Engine.HoldResolver";
+    private const string Resolver = "Synod.Engine.LegResolver";
     private const string Keeper = "Synod.Engine.HoldExpiry";
     private const string Across = "Synod.Engine.CrossShardLedger";
     private const string LedgerShards = "Synod.Engine.LedgerShards";

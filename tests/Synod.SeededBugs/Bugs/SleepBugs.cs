@@ -77,7 +77,7 @@ internal static class SleepBugs
         Of(
             "poll-deletes-the-timer", Checkers.AlarmsCover, "The poll deletes a timer after a visit that a deposed leader has answered.",
             new SourceEdit(
-                "Synod.Engine.SleepKeeper.FinishVisitAsync", "await shard.DeleteTimersAsync(due, stop);",
+                "Synod.Engine.SleepLoop.FinishVisitAsync", "await shard.DeleteTimersAsync(due, stop);",
                 "await _watch.Rows.DropTimersAsync(new TimeKey(due, shard.Key.Ledger), stop);")),
         Of(
             "change-row-not-awaited", Checkers.BackupsAreWhole, "A leader gives up its alarm although its change row may be lost.",
@@ -107,7 +107,7 @@ internal static class SleepBugs
             new SourceEdit(Service, "(FindForDelivery(name) ?? FindOpen(name))", "FindOpen(name)")),
         Of(
             "sleep-round-throws-once", Checkers.NoCrash, "One poll of the alarms dereferences null, and the next one succeeds.",
-            new SourceEdit("Synod.Engine.SleepKeeper", "_host.ForgetUnused();", "(_watch.Polls == 3 ? null : _host)!.ForgetUnused();")),
+            new SourceEdit("Synod.Engine.SleepLoop", "_host.ForgetUnused();", "(_watch.Polls == 3 ? null : _host)!.ForgetUnused();")),
     ];
 
     private static SeededBug Of(string name, string checker, string harm, params SourceEdit[] edits) => new()

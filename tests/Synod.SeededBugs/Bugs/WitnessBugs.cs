@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class WitnessBugs
 {
     private const string Policy = "Synod.Proofs.WitnessPolicy";
-    private const string Follower = "Synod.Engine.FollowerWitness";
+    private const string Follower = "Synod.Engine.ReplicaWitness";
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [

@@ -129,7 +129,7 @@ public sealed class PromotionTests : IDisposable
 
         // A start waits only 3 seconds for a follower, and a server's first request builds all its routes, which may take longer.
         using var http = new HttpClient();
-        await http.GetStringAsync(follower.Addresses.Single() + FollowerEndpoints.KeyChangesPath);
+        await http.GetStringAsync(follower.Addresses.Single() + ReplicaEndpoints.KeyChangesPath);
 
         // Without a host, which would ask the follower at once.
         await using var store = DirectoryStore.Open(Old, null, null);

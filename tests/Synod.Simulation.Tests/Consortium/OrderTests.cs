@@ -181,7 +181,7 @@ public sealed partial class OrderTests : IDisposable
         return Order.Read(_keys.SignOrder(member, writer.Written, _state.Signers.Members), _state.Signers.Members!);
     }
 
-    private ExecutedOrders Execute(params Order[] orders) => MemberBlocks.Execute(_state, 0, default, orders, History.Empty);
+    private ExecutedBatches Execute(params Order[] orders) => MemberBlocks.Execute(_state, 0, default, orders, History.Empty);
 
     private RefusalCode? RefusalOf(params Order[] orders) =>
         (Execute(orders).Outcomes[orders[^1].Hash][^1].Other as Outcome.Refused)?.Why.Code;

@@ -49,7 +49,7 @@ internal sealed class DeletionSimulation
         Plan = new SimPlan(AcceptorPlan.First(_acceptors), plan => Checker.Decides(plan.Newest));
         Checker.Decides(Plan.Value.Acceptors);
         _notes = new SimFollowerNotes(() => _follower!.PassAsync(TimeSpan.FromMilliseconds(2 * _random.Fraction())));
-        _server = new TenantServer(this, 1, new MemoryShardIndex(), _random.Pick([WhenDeposed.Retire, WhenDeposed.WalkAgain]));
+        _server = new TenantServer(this, 1, new MemoryShardIndex(), _random.Pick([WhenDeposed.Retire, WhenDeposed.Recover]));
     }
 
     /// <summary>True if the servers can keep the note of their progress.</summary>
@@ -272,7 +272,7 @@ internal sealed class DeletionSimulation
     private void PayThroughStaleSilo()
     {
         // Its number is beyond those of the servers, since ids are made from it.
-        var silo = new TenantServer(this, 1_000 + ++_staleSilos, new MemoryShardIndex(), WhenDeposed.WalkAgain, _listedAsOpen);
+        var silo = new TenantServer(this, 1_000 + ++_staleSilos, new MemoryShardIndex(), WhenDeposed.Recover, _listedAsOpen);
         Task? payment = null;
         silo.Process.Run(() => payment = silo.PayAsync(Topology.Ledger));
         World.RunUntil(() => KeepAsleep() && payment is { IsCompleted: true }, World.Now + TimeSpan.FromSeconds(5));
@@ -296,12 +296,12 @@ internal sealed class DeletionSimulation
             Checker.Copied(_copy, shard, state);
         }));
         votes.Alarms = votes.OpenAlarms(_ => { });
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [new SimBlockSource("server", _ => (_server.Process, _server.Ledgers), process, _network)],
             isBuffered ? new BufferedVotes(votes) : votes, _copyIndex, _notes, new FollowersSimulation.NoKey(),
             new SimEntropy(_random.Fork()), process.Time);
         ports = ports with { KeepsDeleted = _keepsDeleted, MaxPolledShards = _random.Pick([0, ports.MaxPolledShards]) };
-        var follower = new Follower(ports, [Checker.KeyOf(ShardKey.Directory)], new(), new SimLogs(World, process));
+        var follower = new ReadReplica(ports, [Checker.KeyOf(ShardKey.Directory)], new(), new SimLogs(World, process));
         process.Run(async () =>
         {
             try

@@ -59,7 +59,7 @@ public sealed record Topology(
                 MaxWaitingCommands = random.Chance(0.2) ? random.Between(1, 8) : 1000,
 
                 // One server that is replaced at times, or several that compete.
-                WhenDeposed = servers == 1 && random.Chance(0.5) ? WhenDeposed.Retire : WhenDeposed.WalkAgain,
+                WhenDeposed = servers == 1 && random.Chance(0.5) ? WhenDeposed.Retire : WhenDeposed.Recover,
                 ExpiriesPerBlock = random.Between(1, 3),
             });
         if (random.Chance(0.4))
@@ -68,7 +68,7 @@ public sealed record Topology(
             {
                 AreSilos = true,
                 SharesIndex = false,
-                Options = topology.Options with { WhenDeposed = WhenDeposed.WalkAgain },
+                Options = topology.Options with { WhenDeposed = WhenDeposed.Recover },
             };
         }
 

@@ -34,7 +34,7 @@ public class DistantShard : DispatchProxy
     {
         (nameof(IShard.SubmitAsync), [IReadOnlyList<Command> commands, .., CancellationToken token]) =>
             new ValueTask<IReadOnlyList<CommandResult>>(_link.SubmitAsync(commands, args[1] as Validity? ?? default, token)),
-        (nameof(IShard.AskAsync), [ShardQuestion<ShardSize> question, CancellationToken token]) =>
+        (nameof(IShard.AskAsync), [ShardQuery<ShardSize> question, CancellationToken token]) =>
             new ValueTask<ShardSize>(_link.MeasureAsync(question, token)),
         (nameof(IShard.KnownAmongAsync), [IReadOnlyList<TransactionId> ids, ulong height, CancellationToken token]) =>
             new ValueTask<IReadOnlyList<TransactionId>>(_link.Looks.CallAsync((ids, height), token)),
@@ -86,7 +86,7 @@ public class DistantShard : DispatchProxy
             return results;
         }
 
-        public async Task<ShardSize> MeasureAsync(ShardQuestion<ShardSize> question, CancellationToken token)
+        public async Task<ShardSize> MeasureAsync(ShardQuery<ShardSize> question, CancellationToken token)
         {
             if (_random.Chance(2 * faults().LongDelay))
             {

@@ -96,7 +96,7 @@ public sealed class Network(World world)
     // Leaves out text that differs between runs: the signature in a receipt, and an exception's stack trace (Transcript.HasStackTrace).
     private static string? Describe<T>(T result) => result switch
     {
-        string or FollowerAnswer or ClosedBalanceProof or BalanceProof { File: not null } => "a text",
+        string or ReplicaReport or ClosedBalanceProof or BalanceProof { File: not null } => "a text",
         LedgerCreation creation => Describe(creation.Result),
         CommandResult.Failed { Why: var why } => $"{why.GetType().Name}: {why.Message}",
         System.Collections.ICollection list => $"{list.Count} items",

@@ -122,7 +122,7 @@ internal sealed class SimNode(
             process.Run(() => ReplaceLostAsync(process, node.Acceptors));
         }
 
-        var mending = new VoteRepair(MendingPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
+        var mending = new VoteRepair(RepairPorts.Of(node, new NoNotes(), entropy, process.Time), () => [], NullLogger.Instance);
         process.Run(() => mending.RunAsync(stop.Token));
         await node.RunAsync(stop.Token);
         Crash();
@@ -180,7 +180,8 @@ internal sealed class SimNode(
             string store, int acceptor, CancellationToken cancellationToken) =>
             CallAsync("heard", node => ValueTask.FromResult(node.HeardOf(store, acceptor)), cancellationToken);
 
-        public ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+        public ValueTask<ObservedChanges> HeardAfterAsync(
+            string store, int acceptor, string? position, CancellationToken cancellationToken) =>
             CallAsync("heard", node => ValueTask.FromResult(node.HeardAfter(store, acceptor, position)), cancellationToken);
 
         public ISlotStore VotesOf(string store, int acceptor) => new Votes(this, store, acceptor);

@@ -39,7 +39,7 @@ internal sealed class FollowersSimulation : IDisposable
     private readonly Dictionary<ShardKey, ChainChecker> _chains = [];
     private readonly ErasureChecker _erasures = new();
     private SimProcess? _process;
-    private Follower? _follower;
+    private ReadReplica? _follower;
     private int _reads;
 
     private FollowersSimulation(RunOptions options)
@@ -157,7 +157,7 @@ internal sealed class FollowersSimulation : IDisposable
         var votes = new SimSlotStore(
             _world, _disk, process, () => _network.Faults, (_, shard, slot, state) => _world.Check(() => Written(shard, slot, state)));
         votes.Alarms = votes.OpenAlarms(_ => { });
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [.. _sources.Select(source => source.From(process, _network, _sleeps))], new BufferedVotes(votes),
             new SimShardIndex(_world, _index, process, () => _network.Faults, (_, _) => { }) { Heap = _heap },
             _notes, new NoKey(), new SimEntropy(_random.Fork()), process.Time);
@@ -165,7 +165,7 @@ internal sealed class FollowersSimulation : IDisposable
         // Some starts follow by the heads, as with many ledgers. Once it has closed copies, all later starts do.
         ports = ports with { MaxPolledShards = _random.Chance(0.5) ? ports.MaxPolledShards : 0, MaxUncompared = TimeSpan.FromMinutes(1) };
         var options = _heap.Bind(new ShardOptions { SnapshotEveryEntries = _random.Between(2, 30) });
-        var follower = _follower = new Follower(ports, [KeyOf(ShardKey.Directory)], options, new SimLogs(_world, process));
+        var follower = _follower = new ReadReplica(ports, [KeyOf(ShardKey.Directory)], options, new SimLogs(_world, process));
         process.Run(async () =>
         {
             try
@@ -207,7 +207,7 @@ internal sealed class FollowersSimulation : IDisposable
         }
     }
 
-    private async Task ReadAsync(SimProcess process, Follower follower)
+    private async Task ReadAsync(SimProcess process, ReadReplica follower)
     {
         for (var read = 0; read < 20; read++)
         {

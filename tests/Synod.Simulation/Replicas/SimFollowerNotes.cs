@@ -6,7 +6,7 @@ namespace Synod.Simulation;
 
 /// <summary>A follower's durable notes.</summary>
 /// <param name="pass">Lets the time of a write pass, in which the follower may crash.</param>
-internal sealed class SimFollowerNotes(Func<Task> pass) : IFollowerNotes, ICosignedNotes
+internal sealed class SimFollowerNotes(Func<Task> pass) : IReplicaNotes, ICosignedNotes
 {
     private readonly Dictionary<ShardKey, IReadOnlyList<string>> _checkpoints = [];
     private readonly Dictionary<ShardKey, SignedNote> _cosigned = [];

@@ -14,7 +14,7 @@ namespace Synod.Simulation;
 /// <param name="run">Its world.</param>
 /// <param name="name">Its address.</param>
 /// <param name="disk">Its votes.</param>
-internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk) : IFollowerProbe
+internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk) : IReplicaProbe
 {
     private const int Accounts = 6;
 
@@ -66,8 +66,8 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
         {
             votes.Alarms = votes.OpenAlarms(_ => { });
             var source = new SimBlockSource("service", run.SourceOf, process, run.Network);
-            var follower = new Follower(
-                new FollowerPorts([source], votes, _index, Notes, new FollowersSimulation.NoKey(), entropy, process.Time),
+            var follower = new ReadReplica(
+                new ReplicaPorts([source], votes, _index, Notes, new FollowersSimulation.NoKey(), entropy, process.Time),
                 run.TrustOf(this), options, logs);
             Ledgers = follower;
             process.Run(async () =>
@@ -101,11 +101,11 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
         }
     }
 
-    async Task<FollowerAnswer> IFollowerProbe.AskAsync(string address, CancellationToken cancellationToken) =>
-        await run.SiteAt(address).CallAsync(Process!, "who are you", async ledgers => new FollowerAnswer(
+    async Task<ReplicaReport> IReplicaProbe.AskAsync(string address, CancellationToken cancellationToken) =>
+        await run.SiteAt(address).CallAsync(Process!, "who are you", async ledgers => new ReplicaReport(
             address, ledgers.Role,
             string.Concat(await ledgers.AskAsync(LedgerName.Directory, new ListKeyChanges(), CancellationToken.None))))
-        ?? new FollowerAnswer(address, null, null);
+        ?? new ReplicaReport(address, null, null);
 
     private static AccountId AccountOf(int number) => AccountId.Parse($"a{number % Accounts}");
 

@@ -38,7 +38,7 @@ internal sealed partial class ClusterSilo : LedgerService
         var (entropy, time) = (new SimEntropy(_random.Fork()), process.Time);
         var ports = new HostPorts(Store, index, run.Signer, entropy, time, "")
         {
-            Mending = MendingPorts.Of(Store, disk, entropy, time) with { ChecksRecords = false },
+            Mending = RepairPorts.Of(Store, disk, entropy, time) with { ChecksRecords = false },
         };
         var parts = new HostParts(ports, run.Options, Logs, new HostRole());
         _ports = new ShardPorts(new AcceptorView(Store, OpenFeeding), index, run.Signer, entropy, time) { Clock = parts.Clock };

@@ -25,7 +25,7 @@ internal sealed class RoutedShard(ClusterSilo caller, ShardKey key, ShardOptions
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         CallAsync(shard => shard.AcceptClockAsync(CancellationToken.None), cancellationToken);
 
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.AskAsync(question, CancellationToken.None), cancellationToken, question.IsUse);
 
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) =>

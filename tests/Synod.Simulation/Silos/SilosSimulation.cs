@@ -36,7 +36,7 @@ internal sealed partial class SilosSimulation
             SleepAfter = _random.Chance(0.8) ? TimeSpan.FromSeconds(_random.Pick([2, 10, 70])) : null,
             SnapshotEveryEntries = _random.Between(2, 20),
             DeletionGrace = TimeSpan.Zero,
-            WhenDeposed = WhenDeposed.WalkAgain,
+            WhenDeposed = WhenDeposed.Recover,
         };
         _tenants = [SleepSimulation.Watched, .. Enumerable.Range(1, 3).Select(n => LedgerName.Parse($"tenant-{n}"))];
         Alarms = new AlarmChecker(Disks, () => Plan.Value, () => Now);

@@ -52,7 +52,7 @@ internal sealed partial class SleepSimulation
             SleepAfter = TimeSpan.FromSeconds(_random.Pick([1, 1, 5])),
             SnapshotEveryEntries = _random.Between(2, 20),
             DeletionGrace = TimeSpan.Zero,
-            WhenDeposed = _random.Pick([WhenDeposed.Retire, WhenDeposed.WalkAgain, WhenDeposed.WalkAgain]),
+            WhenDeposed = _random.Pick([WhenDeposed.Retire, WhenDeposed.Recover, WhenDeposed.Recover]),
         };
         Disks = [.. Enumerable.Range(0, _acceptors * (MostChanges + 1)).Select(number => new SlotDisk(number))];
         Alarms = new AlarmChecker(Disks, () => Plan!.Value, () => Now);

@@ -145,12 +145,12 @@ internal sealed class ForksSimulation
         var process = witness.Process = new SimProcess(_world, "follower", witness.Process.Incarnation + 1);
         var votes = new SimSlotStore(_world, _copy, process, () => FaultMix.None, (_, _, _, _) => { });
         votes.Alarms = votes.OpenAlarms(_ => { });
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [new SimBlockSource("service", _ => (_followed.Process, _followed.Ledgers), process, _network)],
             new BufferedVotes(votes), new MemoryShardIndex(),
             _notes, new FollowersSimulation.NoKey(), new SimEntropy(_random.Fork()), process.Time);
         var trusted = VerifierKey.For($"{SimSource.Origin}/{ShardKey.Directory}", new SimKeys(0).PublicKey);
-        var follower = new Follower(
+        var follower = new ReadReplica(
             ports with { Witness = (process.Name, _notes) }, [trusted], new ShardOptions(), new SimLogs(_world, process));
         witness.Key = follower.Witness!.Key;
         witness.Answer = async request =>

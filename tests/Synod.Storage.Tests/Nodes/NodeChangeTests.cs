@@ -194,7 +194,7 @@ public sealed class NodeChangeTests
     {
         await using var trio = new Trio();
 
-        var refusal = await Assert.ThrowsAsync<MachineRefusedException>(() => trio.OpenAsync(Alone(trio), default));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => trio.OpenAsync(Alone(trio), default));
 
         Assert.Contains("its directory has no store", refusal.Message, StringComparison.Ordinal);
     }

@@ -70,7 +70,7 @@ public sealed class NodeStoreTests
         await using var trio = new Trio();
         var careful = trio.LocationOf(3) with { MustExist = true };
         var others = trio.StartAsync(1, 2);
-        var refusal = await Assert.ThrowsAsync<MachineRefusedException>(() => trio.OpenAsync(careful, default));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => trio.OpenAsync(careful, default));
         Assert.Contains("--must-exist", refusal.Message, StringComparison.Ordinal);
         await Task.WhenAll(others, trio.StartAsync(3));
         await trio.StopAsync(3);
@@ -218,7 +218,7 @@ public sealed class NodeStoreTests
         Task[] starts =
             [.. Enumerable.Range(1, 3).Select(n => trio.OpenAsync(trio.LocationOf(n) with { Origin = n == 3 ? "x" : null }, stop.Token))];
 
-        var refusal = await Assert.ThrowsAsync<MachineRefusedException>(async () => await await Task.WhenAny(starts));
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(async () => await await Task.WhenAny(starts));
         await stop.CancelAsync();
         await Task.WhenAll(starts).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
 

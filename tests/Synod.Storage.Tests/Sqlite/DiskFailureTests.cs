@@ -178,7 +178,7 @@ public sealed class DiskFailureTests : IDisposable
     [WriteAndFlush("evidence/.*.json.new")]
     public async Task A_note_is_not_written(DiskCall call, string file)
     {
-        await using var follower = await FollowerDirectory.OpenOrCreateAsync(Data, TimeProvider.System);
+        await using var follower = await ReplicaDirectory.OpenOrCreateAsync(Data, TimeProvider.System);
         var access = new AccessFile(Data);
 
         await FailsAndThenWorksAsync<StoreException>(call, file, async () =>

@@ -56,15 +56,15 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     {
         await ServeAsync();
         var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
-        await using var counter = new SetbackCounter(files, memory, "votes", time);
+        await using var counter = new RollbackCounter(files, memory, "votes", time);
         var snapshot = await File.ReadAllTextAsync(files.Count);
-        time.Advance(SetbackCounter.Period);
-        Assert.False(SetbackCounter.IsSetBack(files, memory, "votes"));
+        time.Advance(RollbackCounter.Period);
+        Assert.False(RollbackCounter.IsSetBack(files, memory, "votes"));
 
         await File.WriteAllTextAsync(files.Count, snapshot);
-        time.Advance(SetbackCounter.Period);
+        time.Advance(RollbackCounter.Period);
 
-        Assert.True(SetbackCounter.IsSetBack(files, memory, "votes"));
+        Assert.True(RollbackCounter.IsSetBack(files, memory, "votes"));
         Assert.Contains("replaced while it was open", counter.Warning, StringComparison.Ordinal);
     }
 
@@ -73,16 +73,16 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     {
         await ServeAsync();
         var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
-        await using (new SetbackCounter(files, memory, "votes", time))
+        await using (new RollbackCounter(files, memory, "votes", time))
         {
             Directory.Move(Root, Beside("detached"));
             Directory.CreateDirectory(Root);
-            time.Advance(SetbackCounter.Period);
+            time.Advance(RollbackCounter.Period);
         }
 
         Directory.Delete(Root);
         Directory.Move(Beside("detached"), Root);
-        Assert.False(SetbackCounter.IsSetBack(files, memory, "votes"));
+        Assert.False(RollbackCounter.IsSetBack(files, memory, "votes"));
     }
 
     [Fact]

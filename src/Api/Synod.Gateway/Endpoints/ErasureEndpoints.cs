@@ -38,7 +38,7 @@ internal static class ErasureEndpoints
         IReadOnlyList<KnownFollower> known;
         try
         {
-            known = await call.ListFollowersAsync(ledger, new ListFollowers(OnlyRecent: true));
+            known = await call.ListFollowersAsync(ledger, new ListReplicas(OnlyRecent: true));
         }
         catch (UnavailableException e)
         {

@@ -58,7 +58,7 @@ internal abstract partial class LedgerCall
     public Task<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll) =>
         ReadAsync(note.Kind, ledger, (ledgers, token) => ledgers.NoteFollowerAsync(ledger, note, readsAll, token));
 
-    public Task<IReadOnlyList<KnownFollower>> ListFollowersAsync(LedgerName ledger, ListFollowers list) =>
+    public Task<IReadOnlyList<KnownFollower>> ListFollowersAsync(LedgerName ledger, ListReplicas list) =>
         ReadAsync(list.Kind, ledger, (ledgers, token) => ledgers.ListFollowersAsync(ledger, list, token));
 
     public Task<LedgerCreation> JoinAsync(LedgerName ledger, Membership membership) =>

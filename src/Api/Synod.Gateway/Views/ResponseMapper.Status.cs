@@ -40,7 +40,7 @@ internal static partial class ResponseMapper
         Complete = heights.HasAllChanges ? true : null,
     };
 
-    public static NotedFollower Of(FollowerAnswer answer) =>
+    public static NotedFollower Of(ReplicaReport answer) =>
         new(answer.Address, answer.Role is not null || answer.KeyChanges is not null, answer.Role?.NewestBlock);
 
     private static ProcessDetails Of(ProcessStatus process) => new(

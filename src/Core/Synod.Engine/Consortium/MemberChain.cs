@@ -116,7 +116,7 @@ internal sealed class MemberChain(
 internal sealed record Candidate(BlockDraft Draft, ReadOnlyMemory<byte> Bytes)
 {
     /// <summary>
-    /// The outcomes of the commands in each of the block's signed batches, by the batch's hash (see <see cref="ExecutedOrders.Outcomes"/>).
+    /// The outcomes of the commands in each of the block's signed batches, by its hash (see <see cref="ExecutedBatches.Outcomes"/>).
     /// Null if the block was replayed from its bytes, and not built from the batches.
     /// </summary>
     public IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>>? Outcomes { get; init; }

@@ -16,7 +16,7 @@ namespace Synod.Engine.Consortium;
 /// <param name="erase">Carries out an erasure in the stored blocks.</param>
 /// <param name="log">The log, which gets each lasting warning once.</param>
 internal sealed partial class MemberLoop(
-    ShardKey shard, ListChange change, MemberChain chain, Mailbox mailbox, OwnOrders orders, Func<MemberContext, MemberProbes> newProbes,
+    ShardKey shard, ListChange change, MemberChain chain, Mailbox mailbox, OwnBatches orders, Func<MemberContext, MemberProbes> newProbes,
     Func<MetadataErased, ValueTask> erase, ILogger log)
 {
     // A warning is logged only after it has lasted this many seconds, counted in the loop's once-a-second reminders. Every start and every

@@ -126,7 +126,7 @@ internal sealed partial class MemberRole : IShardRole
         // Recover the journal first, since that locks it. Two processes that used the same member key would act as a faulty member.
         var records = member.Given.Journal.Recover();
         await LoadConsortiumAsync(chain, cancellationToken);
-        var orders = new OwnOrders(
+        var orders = new OwnBatches(
             member.Given.Journal, chain, _mailbox, () => PendingBlock.NewSalt(_ports.Entropy),
             pending => _parts.Reads.AnswerAsync(pending, cancellationToken));
         var loop = new MemberLoop(Key, member, chain, _mailbox, orders, NewProbes, ApplyErasureAsync, _parts.Log);

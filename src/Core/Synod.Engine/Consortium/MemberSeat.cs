@@ -11,7 +11,7 @@ namespace Synod.Engine.Consortium;
 /// confirms strong reads only while its list decides the next slot.
 /// </summary>
 internal sealed class MemberSeat(
-    MemberContext context, MemberChain chain, ListChange change, Mailbox mailbox, OwnOrders orders, MemberProbes probes)
+    MemberContext context, MemberChain chain, ListChange change, Mailbox mailbox, OwnBatches orders, MemberProbes probes)
 {
     private const ulong SlotsAhead = 8;
     private const int EarlyBytes = 8 << 20;
@@ -25,7 +25,7 @@ internal sealed class MemberSeat(
     private static readonly TimeSpan EmptyOrderPeriod = TimeSpan.FromMilliseconds(100);
 
     private readonly MemberCatchUp _catchUp = new(context, chain, change);
-    private readonly OrderPool _pool = new(context.List, chain);
+    private readonly SignedBatchPool _pool = new(context.List, chain);
     private readonly RoundTimes _times = new(context.Committee, context.Self);
 
     // Messages of slots that this member has not reached yet.

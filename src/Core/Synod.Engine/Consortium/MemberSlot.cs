@@ -22,7 +22,7 @@ internal sealed class MemberSlot
 
     private readonly MemberContext _context;
     private readonly MemberChain _chain;
-    private readonly OrderPool _pool;
+    private readonly SignedBatchPool _pool;
     private readonly RoundTimes _times;
     private readonly byte[]? _change;
     private readonly SlotMember _rules;
@@ -49,8 +49,8 @@ internal sealed class MemberSlot
     /// <param name="journal">The records of its journal.</param>
     /// <param name="change">In the first slot of a new member list, the old members' signature on the change; otherwise null.</param>
     public MemberSlot(
-        MemberContext context, MemberChain chain, OrderPool pool, RoundTimes times, bool abstains, IReadOnlyList<MemberMessage> journal,
-        byte[]? change)
+        MemberContext context, MemberChain chain, SignedBatchPool pool, RoundTimes times, bool abstains,
+        IReadOnlyList<MemberMessage> journal, byte[]? change)
     {
         _context = context;
         _chain = chain;

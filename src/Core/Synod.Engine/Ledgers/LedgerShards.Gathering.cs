@@ -4,12 +4,12 @@ using Synod.Engine.Shards;
 namespace Synod.Engine.Ledgers;
 
 /// <content>
-/// Runs the groups of single payments that <see cref="PaymentGatherer"/> forms (docs/internals/cross-shard.md, "Gathered payments").
+/// Runs the groups of single payments that <see cref="PaymentBatcher"/> forms (docs/internals/cross-shard.md, "Gathered payments").
 /// </content>
 public sealed partial class LedgerShards
 {
     // A race may make a second gatherer, which is harmless.
-    private PaymentGatherer Gatherer => field ??= new(shards, SubmitInSlicesAsync, RunGroupAsync, options.MaxLonePayments);
+    private PaymentBatcher Gatherer => field ??= new(shards, SubmitInSlicesAsync, RunGroupAsync, options.MaxLonePayments);
 
     // Runs a group of payments as one batch. It can throw only before any payment has been sent to a shard.
     private async Task RunGroupAsync(WaitingPayment[] payments)

@@ -15,7 +15,7 @@ public sealed partial class LedgerShards
     }
 
     /// <summary>Sends the same query to every shard, and returns the results in shard order.</summary>
-    internal Task<T[]> AskEachAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+    internal Task<T[]> AskEachAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
         Task.WhenAll(shards.Select(shard => shard.AskAsync(question, cancellationToken).AsTask()));
 
     /// <summary>The newest block of each shard, as far as this process knows.</summary>
@@ -65,7 +65,7 @@ public sealed partial class LedgerShards
 
         // Merge all shards' lists of recoveries with data loss, since one shard's list may be incomplete. A shard may have skipped a
         // recovery that the next one replaced at once. And a read replica may not yet have copied the shard's first block after a recovery.
-        var ofShards = await AskEachAsync(new ListSetbacks(), cancellationToken);
+        var ofShards = await AskEachAsync(new ListDataLosses(), cancellationToken);
         var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
         {
             KeptEntries = new([.. ofShards.Zip(heads, (own, head) =>

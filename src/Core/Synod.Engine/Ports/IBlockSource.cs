@@ -83,7 +83,7 @@ internal sealed class SourceException(string message, Exception? inner = null) :
 /// Durable storage for what a read replica keeps besides its blocks: signed checkpoints, evidence against sources, and whether it has
 /// caught up.
 /// </summary>
-public interface IFollowerNotes
+public interface IReplicaNotes
 {
     /// <summary>The stored evidence that sources have lied or have a different history, including evidence from earlier runs.</summary>
     IReadOnlyList<Discrepancy> Evidence { get; }

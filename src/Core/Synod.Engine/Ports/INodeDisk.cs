@@ -58,9 +58,9 @@ public interface INodePeer
     /// Asks this peer how far it has seen the given acceptor vote in each shard. Unlike <see cref="HeardAsync"/>, it is incremental: the
     /// peer may omit the shards for which it has nothing new since an earlier response.
     /// </summary>
-    /// <param name="position">The <see cref="HeardChanges.Position"/> of the earlier response; null to get all shards.</param>
+    /// <param name="position">The <see cref="ObservedChanges.Position"/> of the earlier response; null to get all shards.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    async ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+    async ValueTask<ObservedChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
         new(await HeardAsync(store, acceptor, cancellationToken), null);
 
     /// <summary>Reads the progress of a change of the acceptors; null unless this peer is the node that carries out the change.</summary>
@@ -182,7 +182,7 @@ public readonly record struct VoteMark(ulong Slot, uint Round, UInt128 Proposer,
 /// response.
 /// </summary>
 /// <param name="Position">The cursor to pass in the next request; null from a node that always reports all shards.</param>
-public sealed record HeardChanges(IReadOnlyDictionary<ShardKey, VoteMark> Marks, string? Position);
+public sealed record ObservedChanges(IReadOnlyDictionary<ShardKey, VoteMark> Marks, string? Position);
 
 /// <summary>
 /// What a node knows about the progress of all acceptors, saved across restarts. The saved values may be up to a minute out of date.

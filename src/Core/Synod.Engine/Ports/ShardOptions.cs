@@ -132,7 +132,7 @@ public enum WhenDeposed
     /// <summary>
     /// Try to become the leader again after a pause. This suits a cluster, where the silo that serves a shard must lead it.
     /// </summary>
-    WalkAgain,
+    Recover,
 
     /// <summary>Stop until the host reopens the ledgers, which it does once the process that took over has ended.</summary>
     StandBy,

@@ -87,7 +87,7 @@ public sealed record ShardPorts(
     /// The clock that limits how long the commit of a cross-shard transaction (a "rider") waits to share a block with other commands; null
     /// to use <see cref="Time"/>. A host sets this clock if a user's test may stop <see cref="Time"/>.
     /// </summary>
-    public TimeProvider? RiderTime { get; init; }
+    public TimeProvider? CommitDelayTime { get; init; }
 
     /// <summary>
     /// Given a block's height, returns the signature of its checkpoint that a read replica has copied from its source. This property is

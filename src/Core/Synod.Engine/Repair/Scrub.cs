@@ -15,7 +15,7 @@ namespace Synod.Engine.Repair;
 /// slots.
 /// </param>
 /// <param name="led">Returns the shards that the process leads.</param>
-internal sealed partial class Scrub(VoteRepair repair, MendingPorts ports, Func<IEnumerable<Shard>> led)
+internal sealed partial class Scrub(VoteRepair repair, RepairPorts ports, Func<IEnumerable<Shard>> led)
 {
     // For throttling, counting one record without reading its value costs this many bytes.
     private const int KeyCost = 512;

@@ -17,7 +17,7 @@ namespace Synod.Engine.Repair;
 /// </remarks>
 /// <param name="led">Returns the shards that the process leads.</param>
 /// <param name="log">Logs the findings.</param>
-public sealed partial class VoteRepair(MendingPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
+public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard>> led, ILogger log)
 {
     /// <summary>The limit on the read rate of repair, in bytes per second, over all acceptors together.</summary>
     public const int BytesPerSecond = 20_000_000;

@@ -9,7 +9,7 @@ namespace Synod.Engine.Replicas;
 /// copies nothing itself. It reads the source's heights one page at a time, so its memory does not grow with the number of ledgers.
 /// </summary>
 /// <param name="directory">The read replica's own copy of the list of ledgers.</param>
-internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost host, FollowerSources sources, ILogger log)
+internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost host, ReplicaSources sources, ILogger log)
 {
     /// <summary>
     /// Readiness stops waiting for a ledger that has failed without progress for this long, while its source answers other requests.

@@ -105,7 +105,7 @@ internal sealed partial class ReplicaChain
         }
 
         var signed = run.FindLastIndex(block => block.Note is not null) + 1;
-        if (signed > 0 && FollowerTrust.Has(_trust.KeysOf(Key, first.Signers, _ledger.Members), first.SignerKey))
+        if (signed > 0 && ReplicaTrust.Has(_trust.KeysOf(Key, first.Signers, _ledger.Members), first.SignerKey))
         {
             return run[..signed];
         }

@@ -29,8 +29,8 @@ internal sealed partial class ReplicaChain
     private const int BatchesPerTurn = 8;
 
     private readonly LedgerInfo _ledger;
-    private readonly FollowerPorts _ports;
-    private readonly FollowerTrust _trust;
+    private readonly ReplicaPorts _ports;
+    private readonly ReplicaTrust _trust;
     private readonly FormatGate _gate;
     private readonly ILogger _log;
 
@@ -46,7 +46,7 @@ internal sealed partial class ReplicaChain
     private int _format = StoreFormats.OldestWritten;
 
     public ReplicaChain(
-        LedgerInfo ledger, int number, FollowerPorts ports, HostParts parts, FollowerTrust trust, ShardOptions options, ILogger log)
+        LedgerInfo ledger, int number, ReplicaPorts ports, HostParts parts, ReplicaTrust trust, ShardOptions options, ILogger log)
     {
         _ledger = ledger;
         _ports = ports;

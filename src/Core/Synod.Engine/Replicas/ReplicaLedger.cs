@@ -22,8 +22,8 @@ internal sealed partial class ReplicaLedger
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
-    private readonly FollowerPorts _ports;
-    private readonly FollowerSources _sources;
+    private readonly ReplicaPorts _ports;
+    private readonly ReplicaSources _sources;
     private readonly ILogger _log;
     private readonly ReplicaChain[] _chains;
     private readonly CancellationTokenSource _halted = new();
@@ -44,7 +44,7 @@ internal sealed partial class ReplicaLedger
     private long _refusedAt = NoRefusal;
 
     public ReplicaLedger(
-        LedgerInfo info, FollowerPorts ports, HostParts parts, FollowerSources sources, FollowerTrust trust, ShardOptions options,
+        LedgerInfo info, ReplicaPorts ports, HostParts parts, ReplicaSources sources, ReplicaTrust trust, ShardOptions options,
         ILogger log)
     {
         _ports = ports;

@@ -223,4 +223,4 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 /// <param name="Copies">The ledgers that are open in memory.</param>
 /// <param name="Rows">The stored heads of closed ledgers, and the replica's progress record.</param>
 /// <param name="Ports">The clock, and the limits.</param>
-internal sealed record ChangesHost(Shard Directory, OpenCopies Copies, CopyRows Rows, FollowerPorts Ports);
+internal sealed record ChangesHost(Shard Directory, OpenReplicas Copies, ReplicaRows Rows, ReplicaPorts Ports);

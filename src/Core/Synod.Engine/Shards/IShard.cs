@@ -52,7 +52,7 @@ public interface IShard
     /// Runs a query against the shard. The query is a serializable record, so it can be sent to another silo. It comes either from a
     /// client, or from the router, which reads what it needs before it runs a batch of cross-shard transactions.
     /// </summary>
-    ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken);
+    ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken);
 
     /// <summary>Returns the shard's head, which describes its newest block.</summary>
     ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken);

@@ -27,7 +27,7 @@ public sealed partial class Shard
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => _current.AcceptClockAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
         _current.AskAsync(question, cancellationToken);
 
     /// <inheritdoc/>

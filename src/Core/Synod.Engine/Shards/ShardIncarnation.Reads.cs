@@ -80,7 +80,7 @@ internal sealed partial class ShardIncarnation
     }
 
     /// <inheritdoc/>
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
+    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
     {
         return WithShardFailure(question.AnswerAsync(_reads, cancellationToken));
     }

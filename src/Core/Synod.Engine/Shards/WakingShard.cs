@@ -29,7 +29,7 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
     public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
         CallAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
 
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
 
     public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) =>

@@ -75,7 +75,7 @@ public static class MemberBlocks
     /// <param name="time">That member's clock.</param>
     /// <param name="orders">The orders. An order is left out if it is not its member's next one, or does not fit.</param>
     /// <param name="history">The facts of earlier blocks about all their commands.</param>
-    public static ExecutedOrders Execute(ShardState state, int maker, Timestamp time, IReadOnlyList<Order> orders, History history)
+    public static ExecutedBatches Execute(ShardState state, int maker, Timestamp time, IReadOnlyList<Order> orders, History history)
     {
         var draft = state.Draft(time, (uint)maker + 1);
         var count = orders.Sum(order => order.Count);
@@ -97,7 +97,7 @@ public static class MemberBlocks
         }
 
         draft.Seal();
-        return new ExecutedOrders(draft, outcomes);
+        return new ExecutedBatches(draft, outcomes);
     }
 
     /// <summary>
@@ -162,4 +162,4 @@ public static class MemberBlocks
 /// <param name="Outcomes">
 /// By the hash of each order in it: for each command that found room, the position of its new entry, or else its other outcome.
 /// </param>
-public sealed record ExecutedOrders(BlockDraft Draft, IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>> Outcomes);
+public sealed record ExecutedBatches(BlockDraft Draft, IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>> Outcomes);

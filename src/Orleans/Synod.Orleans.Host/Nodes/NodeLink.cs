@@ -49,10 +49,11 @@ internal sealed class NodeLink(string address, PeerCertificates certificates, Ti
     public ValueTask<IReadOnlyDictionary<ShardKey, VoteMark>> HeardAsync(string store, int acceptor, CancellationToken cancellationToken) =>
         AskAsync<IReadOnlyDictionary<ShardKey, VoteMark>>(Request(HttpMethod.Get, $"{store}/heard/{acceptor}"), cancellationToken);
 
-    public ValueTask<HeardChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
+    public ValueTask<ObservedChanges> HeardAfterAsync(string store, int acceptor, string? position, CancellationToken cancellationToken) =>
         SendAsync(
             Request(HttpMethod.Get, $"{store}/heard/{acceptor}?after={Uri.EscapeDataString(position ?? "")}"),
-            answer => new HeardChanges(Parse<IReadOnlyDictionary<ShardKey, VoteMark>>(answer), answer.Tag?.Trim('"')), cancellationToken);
+            answer => new ObservedChanges(Parse<IReadOnlyDictionary<ShardKey, VoteMark>>(answer), answer.Tag?.Trim('"')),
+            cancellationToken);
 
     public ValueTask<CopyNote?> ReadProgressAsync(string store, CancellationToken cancellationToken) => SendAsync(
         Request(HttpMethod.Get, $"{store}/progress"), answer => JsonSerializer.Deserialize<CopyNote>(answer.Body, NodeJson.Options),

@@ -33,17 +33,17 @@ internal sealed class NodeList
     /// <summary>The address and the port for votes of this node.</summary>
     /// <param name="address">The address, if the operator named it; null for the one from which this node reaches the others.</param>
     /// <param name="port">The port, if the operator named it; null for the one that all addresses of the list have.</param>
-    /// <exception cref="MachineRefusedException">Either cannot be derived.</exception>
+    /// <exception cref="NodeRefusedException">Either cannot be derived.</exception>
     public IPEndPoint FindOwn(IPAddress? address, int? port)
     {
         port ??= _machines.Select(machine => machine.Port).Distinct().ToArray() is [var same]
             ? same
-            : throw new MachineRefusedException("The nodes have different ports. Give this node's port with --machine-port.");
+            : throw new NodeRefusedException("The nodes have different ports. Give this node's port with --machine-port.");
 
         // A node's own name may stand for a loopback address, as on Debian.
         address ??= _machines.SelectMany(Resolve).Select(SourceFor).OfType<IPAddress>().OrderBy(IPAddress.IsLoopback).FirstOrDefault()
             ?? (NamedLikeThisHost(port.Value) is null ? null : OnlyAddressOfThisHost())
-            ?? throw new MachineRefusedException(
+            ?? throw new NodeRefusedException(
                 $"This node has no route to any of {string.Join(", ", Addresses)}. "
                 + "Check the host names and the network, or set --advertise to wait until the names resolve.");
         return new IPEndPoint(address, port.Value);

@@ -13,7 +13,7 @@ internal static class NodePort
     // Every shard may have a vote and a read under way, and all share one connection.
     private const int MaxStreams = 4_096;
 
-    /// <exception cref="MachineRefusedException">The port cannot be listened on.</exception>
+    /// <exception cref="NodeRefusedException">The port cannot be listened on.</exception>
     public static async Task<BareServer> ListenAsync(IPEndPoint own, PeerCertificates certificates, NodeRoutes routes)
     {
         var tls = new TlsHandshakeCallbackOptions
@@ -31,7 +31,7 @@ internal static class NodePort
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            throw new MachineRefusedException($"Cannot listen for votes on {own}: {e.Message}", e);
+            throw new NodeRefusedException($"Cannot listen for votes on {own}: {e.Message}", e);
         }
     }
 

@@ -97,7 +97,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
     /// <param name="waiting">Called each time that nodes are missing.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <param name="runStep">Runs a step that fails if the majority leaves again, and may repeat it; null to run it once.</param>
-    /// <exception cref="MachineRefusedException">The nodes were not started alike, or the port cannot be used.</exception>
+    /// <exception cref="NodeRefusedException">The nodes were not started alike, or the port cannot be used.</exception>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     /// <exception cref="KeyFileException">The key cannot be used.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
@@ -149,8 +149,8 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
 
     /// <summary>The ports for repairing this node's votes.</summary>
     /// <param name="index">This node's index.</param>
-    public MendingPorts Mending(SqliteShardIndex index) =>
-        MendingPorts.Of(_node, new CheckNotesFile(index.Directory), new CryptographicEntropy(), TimeProvider.System) with
+    public RepairPorts Mending(SqliteShardIndex index) =>
+        RepairPorts.Of(_node, new CheckNotesFile(index.Directory), new CryptographicEntropy(), TimeProvider.System) with
         {
             CopyNotes = new CopyNotesFile(index.Directory, Origin),
         };
@@ -233,7 +233,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
             Id = RandomNumberGenerator.GetHexString(32, lowercase: true),
             Key = Path.GetFullPath(location.Key),
             Backup = backup?.Hash,
-            Origin = StoreOptions.Problem(null, location.Origin) is { } fault ? throw new MachineRefusedException(fault) : location.Origin,
+            Origin = StoreOptions.Problem(null, location.Origin) is { } fault ? throw new NodeRefusedException(fault) : location.Origin,
         };
         var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup, KeyMemory.Outside(location.Data, location.Key));
         NodeStore? store = null;
@@ -290,7 +290,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
 
         if (memory.FindReplacement(Root, Id, Origin, StoreOptions.RestoreAfterLoss) is { } replaced)
         {
-            throw new MachineRefusedException(replaced);
+            throw new NodeRefusedException(replaced);
         }
 
         memory.Remember(Id, Origin, _signer);

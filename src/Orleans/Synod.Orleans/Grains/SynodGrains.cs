@@ -26,7 +26,7 @@ public static class SynodGrains
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Background);
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Clock);
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Format);
-        silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(FrontClasses.Current));
+        silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(RouterClasses.Current));
         silo.Services.AddSingleton<RefusedCalls>();
         silo.Services.AddSingleton(services => CallAdmission.CreateLimiter(() => services.GetRequiredService<SiloShards>().Memory.Share));
 
@@ -80,11 +80,11 @@ public static class SynodGrains
 
     /// <summary>Replaces the options of the shards, after <see cref="AddSynodGrains"/>.</summary>
     /// <remarks>
-    /// It always sets <see cref="WhenDeposed.WalkAgain"/>, so a deposed leader recovers instead of stopping. That is needed because a shard
+    /// It always sets <see cref="WhenDeposed.Recover"/>, so a deposed leader recovers instead of stopping. That is needed because a shard
     /// can have two activations, and the calls may go to the deposed one.
     /// </remarks>
     public static ISiloBuilder UseShardOptions(this ISiloBuilder silo, Func<IServiceProvider, ShardOptions> options) =>
-        silo.ConfigureServices(all => all.AddSingleton(services => options(services) with { WhenDeposed = WhenDeposed.WalkAgain }));
+        silo.ConfigureServices(all => all.AddSingleton(services => options(services) with { WhenDeposed = WhenDeposed.Recover }));
 
     /// <summary>Declares that the silo hosts only Synod's grains. API keys then also guard Orleans' management grain.</summary>
     public static ISiloBuilder DedicateToSynod(this ISiloBuilder silo) => silo

@@ -164,9 +164,9 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
     public async Task An_operator_raises_the_format_of_a_read_replica_though_no_feature_can()
     {
         using var own = new TestSigner();
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [], new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), own, new SeededEntropy(1), _machine.Time);
-        ILedgerService replica = new Follower(ports with { Format = _format }, [], new ShardOptions(), NullLoggerFactory.Instance);
+        ILedgerService replica = new ReadReplica(ports with { Format = _format }, [], new ShardOptions(), NullLoggerFactory.Instance);
 
         await Assert.ThrowsAsync<UnavailableException>(
             async () => await replica.RequireFormatAsync(StoreFormats.Newest, "a test", default));

@@ -194,7 +194,7 @@ public class LocalLedgersTests
     // Two processes that take the lead from each other, and do not pause before they do: the clock stands still.
     private static readonly ShardOptions Competing = new()
     {
-        WhenDeposed = WhenDeposed.WalkAgain,
+        WhenDeposed = WhenDeposed.Recover,
         BackoffMin = TimeSpan.Zero,
         BackoffMax = TimeSpan.Zero,
     };

@@ -73,7 +73,7 @@ public sealed class PollerTests : IAsyncLifetime, IAsyncDisposable
         mayClose.SetResult();
         await Simulated.AdvanceAsync(Minute);
 
-        Assert.Equal((SleepKeeper.WakingsOfPoller, Tenants), (during, _slept.Count));
+        Assert.Equal((SleepLoop.WakingsOfPoller, Tenants), (during, _slept.Count));
     }
 
     [Theory]

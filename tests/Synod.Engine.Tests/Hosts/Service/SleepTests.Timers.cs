@@ -92,7 +92,7 @@ public sealed partial class SleepTests
         mayClose.SetResult();
         await Simulated.RunUntilIdleAsync();
 
-        Assert.Equal((SleepKeeper.WakingsAtOnce, "synod/0 oldest/0"), during);
+        Assert.Equal((SleepLoop.WakingsAtOnce, "synod/0 oldest/0"), during);
         var heads = (await Rows[0].ReadHeadsAsync(Bank, 100, default)).Where(head => tenants.Contains(head.Ledger));
         Assert.Equal(tenants.Length, heads.Count(head => head.Height == 4 && head.Due == Timestamp.Max));
         Assert.Empty(await Rows[0].ReadDueTimersAsync(default, Timestamp.Max, 1, default));

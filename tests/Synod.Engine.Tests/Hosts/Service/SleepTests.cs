@@ -210,7 +210,7 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
         var without = await _machine.StartAsync();
         var (directory, time) = (without.Shards.First(), Simulated.Time);
         var watch = new AlarmWatch(StoreAcceptors.Fixed(_machine.Stores), new() { SleepAfter = After }, new ProcessClock(time), time);
-        var keeper = new SleepKeeper(watch, new SleepHost(
+        var keeper = new SleepLoop(watch, new SleepHost(
             directory, () => directory.Census, () => [], _ => false, without.FindAsync, () => { }, 0, NullLogger.Instance));
         var running = keeper.RunAsync(time, stop.Token);
 
@@ -382,7 +382,7 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
         var (store, entropy) = (StoreAcceptors.Fixed(_machine.Stores), new SeededEntropy(_servers.Count));
         var ports = new HostPorts(store, _machine.Index, _machine.Signer, entropy, Simulated.Time, "test.example")
         {
-            Mending = MendingPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
+            Mending = RepairPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
         };
         _servers.Add(new LocalLedgers(ports, new ShardOptions { SleepAfter = After }, NullLoggerFactory.Instance));
         return _servers[^1];

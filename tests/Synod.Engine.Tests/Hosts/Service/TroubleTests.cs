@@ -30,7 +30,7 @@ public sealed class TroubleTests
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         var store = new FailingStore();
-        var keeper = new CheckpointKeeper(server.Shards.Single(shard => shard.Key == BankShard), store, machine.Time);
+        var keeper = new CheckpointSaver(server.Shards.Single(shard => shard.Key == BankShard), store, machine.Time);
 
         await keeper.KeepAsync();
         Assert.Equal(BackgroundWork.Checkpoints, Assert.Single(server.Troubles).Work);
@@ -92,7 +92,7 @@ public sealed class TroubleTests
         var (log, own, entropy) = (new LevelLog(), new EmptyNode(1), new SeededEntropy(1));
         var node = new ClusterNode(await own.DescribeAsync(CancellationToken.None), own, own, entropy, Simulated.Time);
         await node.StartAsync(_ => { }, default);
-        var repair = new VoteRepair(MendingPorts.Of(node, new MemoryCheckNotes(), entropy, Simulated.Time), () => [], log);
+        var repair = new VoteRepair(RepairPorts.Of(node, new MemoryCheckNotes(), entropy, Simulated.Time), () => [], log);
         using var stop = new CancellationTokenSource();
         var running = Task.WhenAll(node.RunAsync(stop.Token), repair.RunAsync(stop.Token));
         await Simulated.UntilAsync(() => repair.MissingVotes is []);

@@ -109,7 +109,7 @@ public class GatheringTests
     public async Task Only_small_postings_are_gathered()
     {
         await using var bank = await StartGatheringAsync();
-        var gatherer = new PaymentGatherer(bank.Shards, (_, _) => new([]), _ => throw new InvalidOperationException(), maxAlone: 0);
+        var gatherer = new PaymentBatcher(bank.Shards, (_, _) => new([]), _ => throw new InvalidOperationException(), maxAlone: 0);
         var plain = Move("t", 0, 1);
         SubmitTransaction[] inColumns =
         [

@@ -58,7 +58,7 @@ public class PendingLegTests
         Assert.All(read, totals => Assert.Equal((0, 25_000), totals));
         var requests = bank.Shards.SelectMany(shard => shard.DecisionRequests).ToArray();
         Assert.InRange(requests.Sum(), 2_500, 2_500 + (7 * LegReconciler.FewLegs));
-        Assert.InRange(requests.Max(), 1, HoldResolver.HoldsAtOnce);
+        Assert.InRange(requests.Max(), 1, LegResolver.HoldsAtOnce);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public class PendingLegTests
     {
         await using var bank = await StartMarkedAsync();
         var cursor = Assert.Single((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
-        ShardQuestion<bool> change = isMarking
+        ShardQuery<bool> change = isMarking
             ? new MarkLegs(new FailingList<Hold>(), cursor.Position)
             : new UnmarkLegs(cursor, new ReservationChanges(new FailingList<TransactionId>(), cursor.Position, false, false));
 

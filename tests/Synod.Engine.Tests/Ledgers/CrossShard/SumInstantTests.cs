@@ -20,7 +20,7 @@ public class SumInstantTests
         bank.Shards[1].BeforeQuestion = async question =>
         {
             // Shard 0 is added up before both payments, and shard 1 after them. The period's first pass only fills caches.
-            if (question is ShardQuestion<ShardSums> && ++asked == (isPeriod ? 2 : 1))
+            if (question is ShardQuery<ShardSums> && ++asked == (isPeriod ? 2 : 1))
             {
                 await bank.Shards[0].ConfirmAsync(default);
                 Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in", null, (source, wallet, 100))));

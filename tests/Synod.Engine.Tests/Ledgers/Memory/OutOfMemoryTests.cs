@@ -260,11 +260,11 @@ public sealed class OutOfMemoryTests
         using var stop = new CancellationTokenSource();
         using var signer = new TestSigner();
         var notes = new FollowerNotes();
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [new LyingSourceTests.Source(server, server, block => block)], new FaultySlotStore(), new MemoryShardIndex(), notes, signer,
             new SeededEntropy(1), Simulated.Time);
         var trusted = VerifierKey.For("test.example/synod/0", machine.Signer.PublicKey);
-        var replica = new Follower(ports, [trusted], Options, NullLoggerFactory.Instance);
+        var replica = new ReadReplica(ports, [trusted], Options, NullLoggerFactory.Instance);
         await replica.LoadAsync();
         var running = replica.RunAsync(stop.Token);
         await Simulated.AdvanceAsync(Second);

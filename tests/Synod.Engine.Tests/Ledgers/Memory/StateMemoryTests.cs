@@ -196,9 +196,9 @@ public sealed class StateMemoryTests
     public async Task A_read_replica_starts_without_a_ledger_that_does_not_fit_and_cannot_be_promoted(bool crashes)
     {
         await using var machine = await OvergrownAsync(crashes);
-        var ports = new FollowerPorts(
+        var ports = new ReplicaPorts(
             [], machine.Stores[0], machine.Index, new FollowerNotes(), machine.Signer, new SeededEntropy(7), machine.Time);
-        var follower = new Follower(ports, [], Small with { HasMoreLiveBytes = _ => true }, NullLoggerFactory.Instance);
+        var follower = new ReadReplica(ports, [], Small with { HasMoreLiveBytes = _ => true }, NullLoggerFactory.Instance);
 
         await follower.LoadAsync();
 

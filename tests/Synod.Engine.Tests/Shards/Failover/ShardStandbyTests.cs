@@ -361,7 +361,7 @@ public class ShardStandbyTests
         new ShardPorts(
             [.. machine.Stores.Select(store => new StoredAcceptor(BankShard, store))], new MemoryShardIndex(), machine.Signer,
             new SeededEntropy(8), machine.Time),
-        machine.Options with { WhenDeposed = WhenDeposed.WalkAgain },
+        machine.Options with { WhenDeposed = WhenDeposed.Recover },
         NullLogger.Instance,
         follower);
 

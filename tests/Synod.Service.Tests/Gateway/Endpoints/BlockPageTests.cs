@@ -64,7 +64,7 @@ public sealed class BlockPageTests
         await (await host.Client.GetAsync(Path + "?from=0")).MalformedAsync();
         await (await host.Client.GetAsync(Path + "?wait=61")).MalformedAsync();
         await (await host.Client.GetAsync(Bank + "/shards/1/blocks")).ProblemAsync(404, "shard-not-found");
-        host.Client.DefaultRequestHeaders.Add(FollowerEndpoints.AddressHeader, "file:///copy");
+        host.Client.DefaultRequestHeaders.Add(ReplicaEndpoints.AddressHeader, "file:///copy");
         await (await host.Client.GetAsync(Path)).MalformedAsync();
     }
 }

@@ -159,9 +159,9 @@ public sealed partial class MetricNamesTests : IDisposable
             NullLogger.Instance);
         await using var server = await SynodServer.StartAsync(
             new ServerOptions(_data, "http://127.0.0.1:0") { SleepAfter = TimeSpan.FromHours(1) }, TextWriter.Null, default);
-        await using var copy = await FollowerDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
-        using var ofCopy = new CopyGauges(
-            new Follower(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLoggerFactory.Instance));
+        await using var copy = await ReplicaDirectory.OpenOrCreateAsync(Path.Combine(_data, "copy"), TimeProvider.System);
+        using var ofCopy = new ReplicaGauges(
+            new ReadReplica(copy.PortsFor([], TimeProvider.System), [], new ShardOptions(), NullLoggerFactory.Instance));
         var note = new BackupNoteFile(_data);
         await note.WriteAsync(new Timestamp(1), default);
         using var backedUp = new StoreMonitor(() => [], note, new WarningThresholds(), TimeProvider.System, NullLogger.Instance);

@@ -29,7 +29,7 @@ internal sealed class MovingShard(ShardKey key, Func<LedgerName, CancellationTok
 /// <summary>The query that runs <see cref="IMovingChain.MoveAsync"/> on a shard's leader.</summary>
 /// <param name="Revision">The revision of the <see cref="AcceptorPlan"/> that describes the change.</param>
 /// <param name="Set">The number of the set of acceptors that the change leads to.</param>
-internal sealed record MoveShard(int Revision, int Set) : ShardQuestion<(ulong Slot, Hash256 Hash)>
+internal sealed record MoveShard(int Revision, int Set) : ShardQuery<(ulong Slot, Hash256 Hash)>
 {
     public override bool IsUse => false;
 

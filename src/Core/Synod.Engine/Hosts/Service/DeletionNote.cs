@@ -1,7 +1,7 @@
 namespace Synod.Engine.Hosts;
 
 /// <summary>
-/// The progress record of <see cref="DeletionKeeper"/>: how far the leaders of the ledger directory have got with finishing deletions
+/// The progress record of <see cref="DeletionLoop"/>: how far the leaders of the ledger directory have got with finishing deletions
 /// (docs/reference/formats.md, "Alarms").
 /// </summary>
 /// <remarks>

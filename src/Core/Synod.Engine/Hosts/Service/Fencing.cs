@@ -23,7 +23,7 @@ namespace Synod.Engine.Hosts;
 /// <param name="reachAsync">Returns the service, as soon as this process can call the store's ledgers.</param>
 /// <param name="log">Gets the warnings, and the reason for the fence.</param>
 internal sealed partial class Fencing(
-    string origin, IFollowerProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
+    string origin, IReplicaProbe probe, Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> followed,
     Func<CancellationToken, Task<LedgerService>> reachAsync, ILogger log)
 {
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed partial class Fencing(
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RoundFailures _failures = new(log);
     private volatile string? _fence;
-    private volatile FollowerAnswer[] _followers = [];
+    private volatile ReplicaReport[] _followers = [];
     private volatile string[] _warnings = [];
 
     // The addresses of the read replicas that this process's ledgers listed at the last round.
@@ -76,7 +76,7 @@ internal sealed partial class Fencing(
     public UnavailableException? Fence => _fence is { } why ? new UnavailableException(UnavailableReason.Fenced, why) : null;
 
     /// <summary>The read replicas' responses in the last round. A response that came from this service itself is left out.</summary>
-    public IReadOnlyList<FollowerAnswer> Followers => _followers;
+    public IReadOnlyList<ReplicaReport> Followers => _followers;
 
     /// <summary>The health warnings of fencing: the reason for a fence, the warnings of the last round, and a failure to poll.</summary>
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence)), .. _failures.Troubles];
@@ -205,7 +205,7 @@ internal sealed partial class Fencing(
         }
     }
 
-    private async Task JudgeAsync(FollowerAnswer[] answers, CancellationToken cancellationToken)
+    private async Task JudgeAsync(ReplicaReport[] answers, CancellationToken cancellationToken)
     {
         var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Observe(ChainSummary.Of)));
         if (held is not null && answers.All(answer => FindKeyChange(answer, held) is null))
@@ -248,7 +248,7 @@ internal sealed partial class Fencing(
         _asked.TrySetResult();
     }
 
-    private string Explain(FollowerAnswer successor, VerifierKey key) => successor.Role switch
+    private string Explain(ReplicaReport successor, VerifierKey key) => successor.Role switch
     {
         { IsFollower: true } role when role.Origin == origin =>
             $"The read replica {successor.Address} has a change of the signing key {key.KeyId:x8} that this store lacks: this store is "
@@ -262,7 +262,7 @@ internal sealed partial class Fencing(
 
     // Publishes the read replicas' responses, and the round's warnings. A response with this service's own log name and key is left out: if
     // this service is a promoted read replica, its own address is still registered, and so it polls itself.
-    private void Report(FollowerAnswer[] answers, ChainSummary[] ledgers, string?[] failures)
+    private void Report(ReplicaReport[] answers, ChainSummary[] ledgers, string?[] failures)
     {
         var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
         _followers = [.. answers.Where(one => one.Role is not { IsFollower: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
@@ -360,7 +360,7 @@ internal sealed partial class Fencing(
 
     // Finds a key change in the response that is signed with the given key. The signature ensures that no read replica can stop the service
     // without having that key.
-    private static SignedNote? FindKeyChange(FollowerAnswer answer, VerifierKey key) =>
+    private static SignedNote? FindKeyChange(ReplicaReport answer, VerifierKey key) =>
         TrustedKeys.FindChange(key, answer.KeyChanges ?? "");
 
     /// <summary>Another store has replaced this one.</summary>
@@ -382,7 +382,7 @@ internal sealed partial class Fencing(
 }
 
 /// <summary>A query for a shard's current verifier key, which is read after leadership is confirmed.</summary>
-internal sealed record ConfirmKey : ShardQuestion<string>
+internal sealed record ConfirmKey : ShardQuery<string>
 {
     internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

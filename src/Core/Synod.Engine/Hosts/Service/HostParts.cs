@@ -83,7 +83,7 @@ internal sealed class HostParts
             Checkpoints = Ports.Checkpoints,
             Witnesses = Ports.Witnesses,
             Memberships = Ports.Memberships,
-            RiderTime = Ports.ProcessTime,
+            CommitDelayTime = Ports.ProcessTime,
         };
         return new Shard(key, identity, ports, Options, Logs.CreateLogger<Shard>(), standby);
     }

@@ -38,12 +38,12 @@ public record HostPorts(
     public IStoreFormat? Format { get; init; }
 
     /// <summary>The ports for repairing damaged or missing votes; null for a store without repair.</summary>
-    public MendingPorts? Mending { get; init; }
+    public RepairPorts? Mending { get; init; }
 
     /// <summary>
     /// Asks the read replicas whether one of them was promoted and has replaced this store; null for a store without read replicas.
     /// </summary>
-    public IFollowerProbe? Followers { get; init; }
+    public IReplicaProbe? Followers { get; init; }
 
     /// <summary>The witnesses that cosign the service's checkpoints; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }

@@ -78,7 +78,7 @@ public interface ILedgerService
     ServiceRole? Role => null;
 
     /// <summary>The latest responses of the registered read replicas, which <see cref="Fencing"/> polls.</summary>
-    IReadOnlyList<FollowerAnswer> Followers => [];
+    IReadOnlyList<ReplicaReport> Followers => [];
 
     /// <summary>
     /// For a read replica, true if it has a source for every ledger that it copies. Null if this process is not a read replica.
@@ -210,7 +210,7 @@ public interface ILedgerService
 
     /// <summary>Returns the read replicas that are registered for a ledger, including those that are registered for all ledgers.</summary>
     ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
-        LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) => AskAsync(ledger, list, cancellationToken);
+        LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) => AskAsync(ledger, list, cancellationToken);
 
     /// <summary>
     /// Accepts a jump of the clock: advances the ledger time of every shard to its host's clock, however far ahead that clock is.

@@ -8,7 +8,7 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Deletes ledgers (docs/internals/deletion.md). A deletion first seals a ledger against new commands. After a grace period it ends the
-/// ledger's chains and writes a tombstone (the record that the ledger is deleted), and <see cref="DeletionKeeper"/> then destroys the
+/// ledger's chains and writes a tombstone (the record that the ledger is deleted), and <see cref="DeletionLoop"/> then destroys the
 /// blocks. Each step is recorded in the ledger directory (the list of ledgers) before the shards take it, so that another process can
 /// finish it after a crash.
 /// </summary>

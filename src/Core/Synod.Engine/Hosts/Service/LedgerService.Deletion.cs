@@ -8,7 +8,7 @@ public abstract partial class LedgerService
 {
     // The ledgers that this process knows to be deleted. Their shards may still be open here for a moment.
     private readonly ConcurrentDictionary<LedgerName, bool> _deleted = new();
-    private volatile DeletionKeeper? _keeper;
+    private volatile DeletionLoop? _keeper;
 
     /// <inheritdoc/>
     public LedgerDeletions Deletions => field ??= new LedgerDeletions(this, Directory, DeletionPorts);
@@ -23,7 +23,7 @@ public abstract partial class LedgerService
     private protected virtual IReadOnlyList<LedgerName> Kept => [];
 
     /// <summary>
-    /// Runs the <see cref="DeletionKeeper"/>, which drops this process's data of deleted ledgers. While this process leads the ledger
+    /// Runs the <see cref="DeletionLoop"/>, which drops this process's data of deleted ledgers. While this process leads the ledger
     /// directory, the keeper also completes interrupted deletions.
     /// </summary>
     /// <param name="read">
@@ -33,7 +33,7 @@ public abstract partial class LedgerService
     public Task KeepDeletionsAsync(Func<ulong, DeletionSteps?> read, CancellationToken stop)
     {
         var ports = DeletionPorts ?? throw new InvalidOperationException("This service does not support deleting ledgers.");
-        _keeper = new DeletionKeeper(Deletions, ports, read, () => Leads(ShardKey.Directory), ForgetAsync);
+        _keeper = new DeletionLoop(Deletions, ports, read, () => Leads(ShardKey.Directory), ForgetAsync);
         return _keeper.RunAsync(stop);
 
         Task ForgetAsync(LedgerName ledger)
@@ -54,7 +54,7 @@ public abstract partial class LedgerService
     internal void NoteTombstone(LedgerName ledger) => _deleted[ledger] = true;
 
     /// <summary>
-    /// Makes the <see cref="DeletionKeeper"/> run a round now. It is called after a request that may have left a deletion unfinished.
+    /// Makes the <see cref="DeletionLoop"/> run a round now. It is called after a request that may have left a deletion unfinished.
     /// </summary>
     internal virtual void WakeDeletions() => _keeper?.Wake();
 

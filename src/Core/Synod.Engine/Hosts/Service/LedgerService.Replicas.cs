@@ -35,7 +35,7 @@ public abstract partial class LedgerService
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
-        LedgerName ledger, ListFollowers list, CancellationToken cancellationToken) => AnswerAsync<IReadOnlyList<KnownFollower>>(async () =>
+        LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) => AnswerAsync<IReadOnlyList<KnownFollower>>(async () =>
     {
         var found = await FindAsync(ledger, cancellationToken);
         var own = await found.Shards[0].SettingsAsync(cancellationToken);
@@ -49,7 +49,7 @@ public abstract partial class LedgerService
     /// </summary>
     internal async Task<string[]> ListCopiesAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
         (ledger.IsDeleted ? Census?.OldestOpen : ledger) is { } noting
-            ? [.. (await ListFollowersAsync(noting.Name, new ListFollowers(), cancellationToken)).Select(follower => follower.Address)]
+            ? [.. (await ListFollowersAsync(noting.Name, new ListReplicas(), cancellationToken)).Select(follower => follower.Address)]
             : [];
 
     /// <summary>
@@ -159,7 +159,7 @@ public abstract partial class LedgerService
 /// A query to the ledger directory for the ledger that will be <see cref="LedgerCensus.OldestOpen"/> once <c>Without</c> is purged. It is
 /// read after leadership is confirmed.
 /// </summary>
-internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo?>
+internal sealed record FindOldest(LedgerName Without) : ShardQuery<LedgerInfo?>
 {
     internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
@@ -173,7 +173,7 @@ internal sealed record FindOldest(LedgerName Without) : ShardQuestion<LedgerInfo
 /// one by age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is
 /// read after leadership is confirmed.
 /// </summary>
-internal sealed record FindHeir(LedgerName Ledger) : ShardQuestion<LedgerInfo?>
+internal sealed record FindHeir(LedgerName Ledger) : ShardQuery<LedgerInfo?>
 {
     internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

@@ -14,7 +14,7 @@ public abstract partial class LedgerService
     // For each awake shard, the view of its ledger that the webhook sender uses. Calls through this view do not count as activity, so they
     // do not keep the ledger awake.
     private readonly ConditionalWeakTable<Shard, LedgerShards> _forDelivery = [];
-    private volatile SleepKeeper? _sleep;
+    private volatile SleepLoop? _sleep;
 
     /// <summary>The health warnings of the background work for sleeping ledgers.</summary>
     public IEnumerable<Trouble> SleepTroubles => _sleep?.Troubles ?? [];
@@ -42,7 +42,7 @@ public abstract partial class LedgerService
             : [];
 
     /// <summary>
-    /// Runs the <see cref="SleepKeeper"/>, which lets idle ledgers fall asleep and wakes those whose work is due. It returns at once if
+    /// Runs the <see cref="SleepLoop"/>, which lets idle ledgers fall asleep and wakes those whose work is due. It returns at once if
     /// this process does not let ledgers sleep.
     /// </summary>
     /// <param name="maxBlocks">A ledger with more blocks than this never falls asleep.</param>
@@ -85,8 +85,8 @@ public abstract partial class LedgerService
     {
     }
 
-    private protected SleepKeeper? CreateSleepKeeper(ulong maxBlocks, ILogger log) =>
-        _sleep = Alarms is not { } watch ? null : new SleepKeeper(watch, new SleepHost(
+    private protected SleepLoop? CreateSleepKeeper(ulong maxBlocks, ILogger log) =>
+        _sleep = Alarms is not { } watch ? null : new SleepLoop(watch, new SleepHost(
             Directory, () => Census, () => LedHere.Where(shard => shard.Key != ShardKey.Directory), Leads, FindAsync, ForgetUnused,
             maxBlocks, log)
         {

@@ -28,7 +28,7 @@ public abstract partial class LedgerService : ILedgerService
     public virtual ServiceRole? Role => null;
 
     /// <inheritdoc/>
-    public virtual IReadOnlyList<FollowerAnswer> Followers => [];
+    public virtual IReadOnlyList<ReplicaReport> Followers => [];
 
     /// <inheritdoc/>
     public virtual bool? IsFollowing => null;

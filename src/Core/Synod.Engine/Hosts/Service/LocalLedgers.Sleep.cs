@@ -25,11 +25,11 @@ public sealed partial class LocalLedgers
         _ledgers.GetValueOrDefault(shard.Ledger)?.Shards[shard.Number] is { IsInTransition: false } led ? led : null;
 
     /// <summary>
-    /// Creates the <see cref="SleepKeeper"/>, and reads the alarms (stored rows that say which ledgers must be woken). It retries until
+    /// Creates the <see cref="SleepLoop"/>, and reads the alarms (stored rows that say which ledgers must be woken). It retries until
     /// the alarms can be read.
     /// </summary>
     /// <returns>The keeper, which does not run yet; null if this process was started without the option for sleep.</returns>
-    private async Task<SleepKeeper?> PrepareSleepAsync(CancellationToken cancellationToken)
+    private async Task<SleepLoop?> PrepareSleepAsync(CancellationToken cancellationToken)
     {
         var log = _parts.Logs.CreateLogger<Shard>();
         if (CreateSleepKeeper(ulong.MaxValue, log) is not { } keeper)

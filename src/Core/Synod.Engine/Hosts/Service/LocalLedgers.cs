@@ -32,7 +32,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     // The running loops that belong to no open ledger. Not a ConcurrentBag: its items are rooted in thread-local storage, which would keep
     // everything that they refer to alive.
     private readonly ConcurrentQueue<Task> _loops = [];
-    private readonly ConcurrentDictionary<ShardKey, CheckpointKeeper> _keepers = new();
+    private readonly ConcurrentDictionary<ShardKey, CheckpointSaver> _keepers = new();
     private readonly SemaphoreSlim _opening = new(1);
     private readonly Shard _directory;
     private readonly AcceptorCheck _quorum;
@@ -91,7 +91,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     public override ServiceRole? Role => _fencing?.Role;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<FollowerAnswer> Followers => _fencing?.Followers ?? [];
+    public override IReadOnlyList<ReplicaReport> Followers => _fencing?.Followers ?? [];
 
     /// <inheritdoc/>
     public override Timeline TimelineOf(LedgerName ledger) =>
@@ -438,7 +438,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         var loop = shard.RunAsync(_crash.Token);
         if (_ports.Checkpoints is { } log)
         {
-            var keeper = new CheckpointKeeper(shard, log, _ports.Time);
+            var keeper = new CheckpointSaver(shard, log, _ports.Time);
             _keepers[shard.Key] = keeper;
             _parts.Background.Start(BackgroundWork.Checkpoints, keeper.RunAsync, end);
         }

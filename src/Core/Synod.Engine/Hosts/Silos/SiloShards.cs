@@ -198,7 +198,7 @@ internal sealed partial class SiloShards : IDisposable
     }
 
     /// <summary>Registers a shard's running leader, after its activation has called <see cref="TakeAsync"/>.</summary>
-    public void Lead(Shard shard, Task loop, CheckpointKeeper? checkpoints)
+    public void Lead(Shard shard, Task loop, CheckpointSaver? checkpoints)
     {
         lock (_lock)
         {
@@ -494,7 +494,7 @@ internal sealed partial class SiloShards : IDisposable
 
         public Task Loop { get; init; } = Task.CompletedTask;
 
-        public CheckpointKeeper? Checkpoints { get; init; }
+        public CheckpointSaver? Checkpoints { get; init; }
 
         public void End(string why)
         {

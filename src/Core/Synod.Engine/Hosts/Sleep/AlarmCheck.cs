@@ -23,7 +23,7 @@ internal sealed class AlarmCheck(AlarmWatch watch, Func<LedgerName, VisitShard, 
         LedgerName[] names = [.. ledgers.Where(ledger => ledger is { Shards: 1, Members: null }).Select(ledger => ledger.Name)];
         var known = heads.ToDictionary(head => head.Ledger);
         var findings = await Workers.RunAsync(
-            names, SleepKeeper.WakingsAtOnce, ledger => CheckAsync(ledger, known.GetValueOrDefault(ledger), stop), stop);
+            names, SleepLoop.WakingsAtOnce, ledger => CheckAsync(ledger, known.GetValueOrDefault(ledger), stop), stop);
         foreach (var finding in findings.OfType<string>())
         {
             watch.Findings.AddLoss(finding);

@@ -38,7 +38,7 @@ internal sealed class DueQueue
     private bool _takesNewest;
 
     /// <summary>The most ledgers that are woken at once: how many wake-ups may be taken from the queue and not yet ended.</summary>
-    public int Limit { get; set; } = SleepKeeper.WakingsAtOnce;
+    public int Limit { get; set; } = SleepLoop.WakingsAtOnce;
 
     private SortedSet<TimeKey>[] Lanes => [_alarms, _oldest, _newest];
 

@@ -222,7 +222,7 @@ internal sealed class LedgerSweep(
     private async Task<string[]> VisitAsync(string[] ledgers, string key, CancellationToken stop)
     {
         var failures = await Workers.RunAsync(
-            ledgers, SleepKeeper.WakingsAtOnce, ledger => visitAsync(LedgerName.Parse(ledger), new VisitShard(key), stop), stop);
+            ledgers, SleepLoop.WakingsAtOnce, ledger => visitAsync(LedgerName.Parse(ledger), new VisitShard(key), stop), stop);
         if (failures.FirstOrDefault(failure => failure is not null) is { } first)
         {
             Trouble = $"The sweep over all ledgers has failed for some, and will retry them. {first}";

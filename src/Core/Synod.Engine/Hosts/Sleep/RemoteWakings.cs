@@ -19,7 +19,7 @@ internal sealed class RemoteWakings(ISleepPeers peers)
     {
         var silo = peers.NameLeaderOf(timer.Ledger!.Value);
         var refusal = $"The ledger '{timer.Ledger}' does not wake: {silo} is slow, or does not answer.";
-        if (_late.GetValueOrDefault(silo) >= SleepKeeper.WakingsAtOnce)
+        if (_late.GetValueOrDefault(silo) >= SleepLoop.WakingsAtOnce)
         {
             return refusal;
         }
@@ -30,7 +30,7 @@ internal sealed class RemoteWakings(ISleepPeers peers)
             return await call;
         }
 
-        var failure = CountLate(silo, 1) <= SleepKeeper.WakingsAtOnce ? await call : refusal;
+        var failure = CountLate(silo, 1) <= SleepLoop.WakingsAtOnce ? await call : refusal;
         CountLate(silo, -1);
         _late.TryRemove(KeyValuePair.Create(silo, 0));
         return failure;

@@ -5,7 +5,7 @@ using Synod.Engine.Shards;
 
 namespace Synod.Engine.Hosts;
 
-/// <summary>The operations and settings that a <see cref="SleepKeeper"/> needs from its <see cref="LedgerService"/>.</summary>
+/// <summary>The operations and settings that a <see cref="SleepLoop"/> needs from its <see cref="LedgerService"/>.</summary>
 /// <param name="Directory">The list of ledgers.</param>
 /// <param name="ReadCensus">Returns a summary of the list of ledgers; null until this process has loaded the list.</param>
 /// <param name="Led">Returns the awake shards of ledgers that this process leads.</param>

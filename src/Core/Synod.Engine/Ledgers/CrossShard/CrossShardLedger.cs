@@ -29,7 +29,7 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// Asks the coordinator shards for the outcome of cross-shard transactions, and commits or releases the other shards' parts
     /// accordingly.
     /// </summary>
-    public HoldResolver Resolver { get; } = new(shards, options.HoldTimeout);
+    public LegResolver Resolver { get; } = new(shards, options.HoldTimeout);
 
     /// <summary>Brings all prepared legs of some accounts up to date.</summary>
     public LegReconciler Reconciler => LazyInitializer.EnsureInitialized(ref _reconciler, () => new(shards, Resolver));

@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="shards">The ledger's shards, in the order of their numbers.</param>
 /// <param name="resolver">Resolves single legs.</param>
-internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver resolver)
+internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver resolver)
 {
     /// <summary>The most unmarked legs that concurrent readers may each ask about. For more legs they take turns.</summary>
     public const int FewLegs = AccountView.MaxPendingLegs;
@@ -47,7 +47,7 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, HoldResolver r
         try
         {
             await earlier.WaitAsync(cancellationToken);
-            var question = new ListLegs(accounts, legs.Newest!.Value + 1, HoldResolver.HoldsAtOnce);
+            var question = new ListLegs(accounts, legs.Newest!.Value + 1, LegResolver.HoldsAtOnce);
             return await ReconcileManyAsync(participant, question, current, cancellationToken);
         }
         finally

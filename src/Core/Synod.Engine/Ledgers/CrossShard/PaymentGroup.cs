@@ -3,7 +3,7 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Ledgers;
 
 /// <summary>
-/// A running group of payments from different callers (see <see cref="PaymentGatherer"/>), whose transaction ids are already reserved
+/// A running group of payments from different callers (see <see cref="PaymentBatcher"/>), whose transaction ids are already reserved
 /// (claimed). Each caller gets its response as soon as its own payment has ended.
 /// </summary>
 /// <param name="payments">The payments, by their numbers in the batch.</param>

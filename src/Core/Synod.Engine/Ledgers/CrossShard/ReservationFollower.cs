@@ -107,7 +107,7 @@ internal sealed class ReservationFollower(CrossShardLedger ledger)
     private async Task UpdateAsync(int home, IShard participant, List<TransactionId> ids)
     {
         HomeCursor? cursor = null;
-        foreach (var chunk in ids.Distinct().Chunk(HoldResolver.HoldsAtOnce))
+        foreach (var chunk in ids.Distinct().Chunk(LegResolver.HoldsAtOnce))
         {
             var legs = await participant.AskAsync(new FindLegs(home, chunk), CancellationToken.None);
             await ledger.Resolver.ResolveAsync(participant, legs.Holds, isOverdue: _ => false, CancellationToken.None);

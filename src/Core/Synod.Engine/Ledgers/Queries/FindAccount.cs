@@ -10,7 +10,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="AsOf">The past time or block to read at; null for now. A future one is refused.</param>
 /// <param name="Consistency">How current the answer must be.</param>
 public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistency Consistency = ReadConsistency.Strong)
-    : ShardQuestion<AccountView?>, ILedgerQuestion<AccountView?>
+    : ShardQuery<AccountView?>, ILedgerQuestion<AccountView?>
 {
     /// <inheritdoc/>
     public string Kind => "find-account";

@@ -5,7 +5,7 @@ namespace Synod.Engine.Ledgers;
 /// <summary>Reads the bytes of a committed block; null if the shard has no block at that height, or there is no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The block's height.</param>
-public sealed record FindBlock(int Shard, ulong Height) : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+public sealed record FindBlock(int Shard, ulong Height) : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-block";

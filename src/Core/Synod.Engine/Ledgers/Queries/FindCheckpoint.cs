@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// The timeline (branch of history, begun by a recovery with data loss) that the checkpoint must belong to; null for any. If that timeline
 /// has ended, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
-public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
+public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuery<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-checkpoint";

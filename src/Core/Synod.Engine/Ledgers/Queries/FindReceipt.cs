@@ -10,7 +10,7 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Of">Which of the transaction's entries to prove.</param>
-public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Latest) : ShardQuestion<string?>, ILedgerQuestion<string?>
+public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Latest) : ShardQuery<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-receipt";
@@ -98,7 +98,7 @@ public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>
 
 /// <summary>Builds the receipt of one entry, a tlog-proof; null if the shard's local state does not have that entry yet.</summary>
 /// <param name="Position">The entry's position in the shard's tree.</param>
-internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
+internal sealed record FindEntryReceipt(ulong Position) : ShardQuery<string?>
 {
     /// <summary>
     /// Returns the receipt of an entry that is known to be committed, because another entry or a response of the shard refers to it.
@@ -129,7 +129,7 @@ internal sealed record FindEntryReceipt(ulong Position) : ShardQuestion<string?>
 /// Builds the receipts of the first of some entries. It stops when a page is full, and at an entry that the shard's local state lacks.
 /// </summary>
 /// <param name="Positions">The entries' positions in the shard's tree.</param>
-internal sealed record FindEntryReceipts(ulong[] Positions) : ShardQuestion<string[]>
+internal sealed record FindEntryReceipts(ulong[] Positions) : ShardQuery<string[]>
 {
     /// <summary>Returns at least one receipt, for entries that are known to be committed.</summary>
     public static async Task<IReadOnlyList<string>> OfChosenAsync(IShard shard, ulong[] positions, CancellationToken cancellationToken)

@@ -19,7 +19,7 @@ namespace Synod.Engine.Ledgers;
 /// requested hashes, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
 public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Timeline Log = default)
-    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-tile";
@@ -67,7 +67,7 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Tim
 /// requested entries, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
 public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timeline Log = default)
-    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-entry-bundle";

@@ -5,7 +5,7 @@ namespace Synod.Engine.Ledgers;
 
 /// <summary>Lists the read replicas that are registered with a ledger, sorted by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
-public sealed record ListFollowers(bool OnlyRecent = false) : ILedgerQuestion<IReadOnlyList<KnownFollower>>
+public sealed record ListReplicas(bool OnlyRecent = false) : ILedgerQuestion<IReadOnlyList<KnownFollower>>
 {
     /// <inheritdoc/>
     public string Kind => "list-followers";

@@ -15,7 +15,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
 /// <param name="LimitUsedPercent">Only accounts that have used at least this percentage of a debit limit, 0 to 100; null for all.</param>
 public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null, int? LimitUsedPercent = null)
-    : ShardQuestion<AccountList>, ILedgerQuestion<AccountList>
+    : ShardQuery<AccountList>, ILedgerQuestion<AccountList>
 {
     /// <inheritdoc/>
     public string Kind => "list-accounts";

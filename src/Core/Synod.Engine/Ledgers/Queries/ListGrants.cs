@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Filter">Which grants.</param>
 /// <param name="After">The <see cref="GrantList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many grants, 1 to 1,000.</param>
-public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit) : ShardQuestion<GrantList>, ILedgerQuestion<GrantList>
+public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit) : ShardQuery<GrantList>, ILedgerQuestion<GrantList>
 {
     /// <summary>The maximum number of accounts with grants (credits that expire) that one page examines on each shard.</summary>
     internal const int MaxHolders = 10_000;

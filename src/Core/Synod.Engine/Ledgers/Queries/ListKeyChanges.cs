@@ -6,7 +6,7 @@ namespace Synod.Engine.Ledgers;
 /// Lists the signed statements that link each former signing key of a shard to the next key, shard by shard in order
 /// (docs/reference/formats.md, "Change of key").
 /// </summary>
-public sealed record ListKeyChanges : ShardQuestion<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
+public sealed record ListKeyChanges : ShardQuery<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-key-changes";

@@ -6,7 +6,7 @@ namespace Synod.Engine.Ledgers;
 /// Returns the <c>log</c> lines that a witness policy file needs for this ledger: one for each shard and signing key. For a consortium
 /// ledger the query throws a <see cref="RefusedException"/>.
 /// </summary>
-public sealed record ListLogKeys : ShardQuestion<string>, ILedgerQuestion<string>
+public sealed record ListLogKeys : ShardQuery<string>, ILedgerQuestion<string>
 {
     internal const string NotInConsortium = "The ledger of a consortium has no witnesses: its members cosign each block.";
 

@@ -10,7 +10,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Before">The <see cref="StatementPage.Next"/> of the page before; null for the first page.</param>
 /// <param name="Limit">At most this many, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
 public sealed record ListStatedBalances(AccountId Id, ulong? Before, int Limit)
-    : ShardQuestion<StatementPage?>, ILedgerQuestion<StatementPage?>
+    : ShardQuery<StatementPage?>, ILedgerQuestion<StatementPage?>
 {
     /// <inheritdoc/>
     public string Kind => "list-stated-balances";

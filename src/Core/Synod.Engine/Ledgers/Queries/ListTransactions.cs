@@ -17,7 +17,7 @@ namespace Synod.Engine.Ledgers;
 /// </param>
 public sealed record ListTransactions(
     TransactionFilter Filter, ChainPlace? After, int Limit, TransactionId? PartOf = null, bool PostedAmounts = false)
-    : ShardQuestion<TransactionList>, ILedgerQuestion<TransactionList>
+    : ShardQuery<TransactionList>, ILedgerQuestion<TransactionList>
 {
     /// <inheritdoc/>
     public string Kind => "list-transactions";

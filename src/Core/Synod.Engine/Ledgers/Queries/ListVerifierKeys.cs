@@ -4,7 +4,7 @@ using Synod.Proofs;
 namespace Synod.Engine.Ledgers;
 
 /// <summary>The verifier keys of the ledger's shards, in the order of the shards.</summary>
-public sealed record ListVerifierKeys : ShardQuestion<string>, ILedgerQuestion<IReadOnlyList<string>>
+public sealed record ListVerifierKeys : ShardQuery<string>, ILedgerQuestion<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-keys";

@@ -133,7 +133,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="Since">An entry from before this time is ignored.</param>
-internal sealed record FindStatedBalance(AccountId Id, Timestamp Since) : ShardQuestion<ulong?>
+internal sealed record FindStatedBalance(AccountId Id, Timestamp Since) : ShardQuery<ulong?>
 {
     internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

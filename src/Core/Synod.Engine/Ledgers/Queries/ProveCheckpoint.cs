@@ -15,7 +15,7 @@ namespace Synod.Engine.Ledgers;
 /// The block whose checkpoint is wanted; null for the newest. If the shard has no such block yet, the query throws a
 /// <see cref="NotYetException"/>.
 /// </param>
-public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = null) : ShardQuestion<string?>, ILedgerQuestion<string?>
+public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = null) : ShardQuery<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-checkpoint";

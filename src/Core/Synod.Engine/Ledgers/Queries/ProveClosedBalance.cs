@@ -68,7 +68,7 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
 public sealed record ClosedBalanceProof(string Receipt, bool IsNew);
 
 /// <summary>Finds the position of the newest entry that records an account's balance at a closed date; null for none.</summary>
-internal sealed record FindClosedBalance(AccountId Id, Timestamp Before, bool OfPresentKey) : ShardQuestion<ulong?>
+internal sealed record FindClosedBalance(AccountId Id, Timestamp Before, bool OfPresentKey) : ShardQuery<ulong?>
 {
     internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

@@ -70,7 +70,7 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
 public sealed record WitnessedProof(string? File, string? Problem);
 
 /// <summary>Builds the receipt of a committed entry, with the witnesses' cosignatures; null if the shard has no witnesses.</summary>
-internal sealed record FindWitnessedReceipt(ulong Position) : ShardQuestion<string?>
+internal sealed record FindWitnessedReceipt(ulong Position) : ShardQuery<string?>
 {
     internal override ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.WitnessedReceiptAsync(Position, cancellationToken);

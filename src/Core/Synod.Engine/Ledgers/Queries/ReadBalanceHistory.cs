@@ -19,7 +19,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Height">The <see cref="BalanceHistory.Height"/> of the page before, so that all pages are of one moment.</param>
 public sealed record ReadBalanceHistory(
     AccountId Id, bool IsByMonth, DateRange Dates, int Limit, string TimeZone, ulong? Before = null, ulong? Height = null)
-    : ShardQuestion<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
+    : ShardQuery<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
 {
     // Into how many parts a round splits a range of periods. More parts need fewer rounds, but more dates if postings are rare.
     private const int Parts = 4;

@@ -8,7 +8,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="From">The height of the first block, from 1.</param>
 /// <param name="Wait">How long to wait for that block.</param>
 public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
-    : ShardQuestion<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-blocks";

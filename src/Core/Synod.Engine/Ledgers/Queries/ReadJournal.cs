@@ -11,7 +11,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
 /// <param name="Heights">The <see cref="JournalPage.Heights"/> of the page before, so that all pages are of one moment.</param>
 public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, IReadOnlyList<ulong>? Heights = null)
-    : ShardQuestion<JournalPage>, ILedgerQuestion<JournalPage>
+    : ShardQuery<JournalPage>, ILedgerQuestion<JournalPage>
 {
     /// <inheritdoc/>
     public string Kind => "read-journal";

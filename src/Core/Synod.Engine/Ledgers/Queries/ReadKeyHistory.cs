@@ -5,7 +5,7 @@ namespace Synod.Engine.Ledgers;
 /// <summary>
 /// A file of trusted keys that verifies every checkpoint of the ledger, old or new (docs/reference/formats.md, "Change of key").
 /// </summary>
-public sealed record ReadKeyHistory : ShardQuestion<string>, ILedgerQuestion<string>
+public sealed record ReadKeyHistory : ShardQuery<string>, ILedgerQuestion<string>
 {
     /// <inheritdoc/>
     public string Kind => "read-key-history";

@@ -5,7 +5,7 @@ namespace Synod.Engine.Ledgers;
 /// <summary>All versions of a transaction's metadata, oldest first; null if there is no such transaction.</summary>
 /// <param name="Id">The transaction.</param>
 public sealed record ReadMetadataVersions(TransactionId Id)
-    : ShardQuestion<IReadOnlyList<MetadataVersion>?>, ILedgerQuestion<IReadOnlyList<MetadataVersion>?>
+    : ShardQuery<IReadOnlyList<MetadataVersion>?>, ILedgerQuestion<IReadOnlyList<MetadataVersion>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-metadata-versions";

@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Ids">The accounts.</param>
 /// <param name="Past">The effective date, and how much of each shard's chain to include.</param>
 public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
-    : ShardQuestion<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
+    : ShardQuery<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
 {
     /// <inheritdoc/>
     public string Kind => "read-past";

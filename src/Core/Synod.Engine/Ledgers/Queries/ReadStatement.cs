@@ -18,7 +18,7 @@ namespace Synod.Engine.Ledgers;
 public sealed record ReadStatement(
     AccountId Id, ulong? Place, int Limit, bool IsOldestFirst = false, DateRange? Dates = null,
     ReadConsistency Consistency = ReadConsistency.Strong, ulong? Height = null)
-    : ShardQuestion<StatementPage?>, ILedgerQuestion<StatementPage?>
+    : ShardQuery<StatementPage?>, ILedgerQuestion<StatementPage?>
 {
     /// <summary>The maximum number of lines in a page.</summary>
     public const int MaxLimit = 1_000;
@@ -78,7 +78,7 @@ public sealed record ReadStatement(
 /// empty reference.
 /// </summary>
 /// <param name="Ids">The transactions.</param>
-internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQuestion<IReadOnlyList<Reference>>
+internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQuery<IReadOnlyList<Reference>>
 {
     public override bool ReadsHistory => true;
 

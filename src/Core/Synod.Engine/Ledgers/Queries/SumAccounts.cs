@@ -14,7 +14,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
 public sealed record SumAccounts(SumFilter Filter, string? Match = null)
-    : ShardQuestion<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
+    : ShardQuery<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
 {
     /// <summary>The maximum value of <see cref="SumFilter.Parts"/>. No account id is long enough to have more parts.</summary>
     public const int MaxParts = AccountId.MaxLength;
@@ -172,7 +172,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 
 /// <summary>Asks a shard how many entries it has. This is step 1 of adding up all shards at one instant.</summary>
 /// <param name="Pause">For how long at most the shard then starts no new block, so that its size stays the same; zero for no pause.</param>
-internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
+internal sealed record MeasureShard(TimeSpan Pause) : ShardQuery<ShardSize>
 {
     internal override ValueTask<ShardSize> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.Sums.MeasureAsync(Pause, cancellationToken);
@@ -185,7 +185,7 @@ internal sealed record MeasureShard(TimeSpan Pause) : ShardQuestion<ShardSize>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Size">The shard's answer to step 1.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
-internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? Match = null) : ShardQuestion<ShardSums?>
+internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? Match = null) : ShardQuery<ShardSums?>
 {
     /// <inheritdoc/>
     public override bool IsLong => true;

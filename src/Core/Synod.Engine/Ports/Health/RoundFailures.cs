@@ -37,7 +37,7 @@ internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
     public static bool IsOutage(Exception failure) => MemoryShortage.HasCaused(failure) || failure
         is StoreException or NoQuorumException or SourceException or IOException or UnauthorizedAccessException
         or UnavailableException or OutcomeUnknownException or TimeoutException or OperationCanceledException or ObjectDisposedException
-        or UpgradeIncompleteException or AcceptorChangeException or MachineRefusedException or RefusedException or LedgerNotFoundException;
+        or UpgradeIncompleteException or AcceptorChangeException or NodeRefusedException or RefusedException or LedgerNotFoundException;
 
     /// <summary>
     /// Records a task's failure until <see cref="Clear"/> is called. The first unexpected exception is logged even if the task was already

@@ -92,7 +92,7 @@ public static class Timeouts
     public static TimeSpan Standstill => Seconds(2.5);
 
     /// <summary>The time limit for a starting silo's warm-up, in which it runs payments in a scratch cluster.</summary>
-    public static TimeSpan Rehearsal => Seconds(30);
+    public static TimeSpan WarmUpLoad => Seconds(30);
 
     /// <summary>
     /// How long a joining silo waits to exchange with the other silos the list of demoted silos, which may not lead shards. A silo that

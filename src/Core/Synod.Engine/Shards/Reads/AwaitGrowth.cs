@@ -3,7 +3,7 @@ namespace Synod.Engine.Shards;
 /// <summary>Waits until a shard has more than <paramref name="Size"/> entries. The result is false if the wait times out.</summary>
 /// <param name="Size">The number of entries that the caller already knows.</param>
 /// <param name="Wait">How long to wait.</param>
-internal sealed record AwaitGrowth(ulong Size, TimeSpan Wait) : ShardQuestion<bool>
+internal sealed record AwaitGrowth(ulong Size, TimeSpan Wait) : ShardQuery<bool>
 {
     // A single wait is limited, because a call to another silo would time out if it took much longer.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);

@@ -6,7 +6,7 @@ namespace Synod.Engine.Shards;
 /// Finds the position from which a restored copy has written a chain itself. The entries before it are the original's. The result is 0 in
 /// a store that is no copy.
 /// </summary>
-internal sealed record FindCopyStart : ShardQuestion<ulong>
+internal sealed record FindCopyStart : ShardQuery<ulong>
 {
     /// <inheritdoc/>
     public override bool IsUse => false;

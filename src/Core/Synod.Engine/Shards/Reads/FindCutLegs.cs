@@ -11,7 +11,7 @@ namespace Synod.Engine.Shards;
 /// <param name="Sizes">The cut: for each shard, how many of its entries the sums include.</param>
 /// <param name="From">Only legs that were posted at or after this position; null to search a fixed window of blocks around the cut.</param>
 /// <param name="Before">Only legs that were posted before this position; null for the end of the chain.</param>
-internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Before = null) : ShardQuestion<PostedLeg[]>
+internal sealed record FindCutLegs(ulong[] Sizes, ulong? From = null, ulong? Before = null) : ShardQuery<PostedLeg[]>
 {
     // The size of the window that is searched around the cut, the position up to which a sum includes this shard's chain. A shard posts its
     // part of a cross-shard transaction moments after the decision. The window is larger than what a shard writes in that time, or within

@@ -5,7 +5,7 @@ namespace Synod.Engine.Shards;
 /// open it with that side. The query reads only memory.
 /// </summary>
 /// <param name="Ids">Accounts of the shard.</param>
-internal sealed record FindDebitNormal(IReadOnlyList<AccountId> Ids) : ShardQuestion<IReadOnlyList<AccountId>>
+internal sealed record FindDebitNormal(IReadOnlyList<AccountId> Ids) : ShardQuery<IReadOnlyList<AccountId>>
 {
     internal override async ValueTask<IReadOnlyList<AccountId>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

@@ -6,7 +6,7 @@ namespace Synod.Engine.Shards;
 /// </summary>
 /// <param name="Transfers">The shard's legs: first those of the transactions that it coordinates, then the others.</param>
 /// <param name="Decided">How many of the legs belong to transactions that this shard coordinates.</param>
-internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : ShardQuestion<StepFacts>
+internal sealed record FindStepFacts(TransactionBatch Transfers, int Decided) : ShardQuery<StepFacts>
 {
     public override bool IsSmall => Transfers.Count <= CallBatcher.Few;
 

@@ -4,7 +4,7 @@ namespace Synod.Engine.Shards;
 /// <param name="Accounts">Only the legs of these accounts; null for all.</param>
 /// <param name="Before">Only the legs that were prepared before this position.</param>
 /// <param name="Limit">At most this many.</param>
-internal sealed record ListLegs(IReadOnlyList<AccountId>? Accounts, ulong Before, int Limit) : ShardQuestion<OpenLegs>
+internal sealed record ListLegs(IReadOnlyList<AccountId>? Accounts, ulong Before, int Limit) : ShardQuery<OpenLegs>
 {
     internal override async ValueTask<OpenLegs> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
@@ -16,7 +16,7 @@ internal sealed record ListLegs(IReadOnlyList<AccountId>? Accounts, ulong Before
 /// <summary>Finds a participant's legs of some transactions, in its local state.</summary>
 /// <param name="Home">The number of the shard that decides the transactions.</param>
 /// <param name="Ids">The transactions.</param>
-internal sealed record FindLegs(int Home, IReadOnlyList<TransactionId> Ids) : ShardQuestion<OpenLegs>
+internal sealed record FindLegs(int Home, IReadOnlyList<TransactionId> Ids) : ShardQuery<OpenLegs>
 {
     internal override async ValueTask<OpenLegs> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
@@ -28,7 +28,7 @@ internal sealed record FindLegs(int Home, IReadOnlyList<TransactionId> Ids) : Sh
 /// <summary>Tells a participant to mark legs whose transactions are pending. It writes no entry, and always returns true.</summary>
 /// <param name="Holds">The legs, all of one coordinator shard.</param>
 /// <param name="AsOf">The size of that shard's tree at which the transactions were pending.</param>
-internal sealed record MarkLegs(IReadOnlyList<Hold> Holds, ulong AsOf) : ShardQuestion<bool>
+internal sealed record MarkLegs(IReadOnlyList<Hold> Holds, ulong AsOf) : ShardQuery<bool>
 {
     internal override async ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
@@ -47,7 +47,7 @@ internal sealed record MarkLegs(IReadOnlyList<Hold> Holds, ulong AsOf) : ShardQu
 /// <summary>Tells a participant to unmark the legs of changed transactions. It writes no entry, and always returns true.</summary>
 /// <param name="From">The cursor from which the changes were read.</param>
 /// <param name="Changes">The coordinator shard's answer; null if it does not know the changes.</param>
-internal sealed record UnmarkLegs(HomeCursor From, ReservationChanges? Changes) : ShardQuestion<bool>
+internal sealed record UnmarkLegs(HomeCursor From, ReservationChanges? Changes) : ShardQuery<bool>
 {
     internal override async ValueTask<bool> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

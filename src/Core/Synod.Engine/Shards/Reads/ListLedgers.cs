@@ -12,7 +12,7 @@ namespace Synod.Engine.Shards;
 /// <param name="Among">Only these names; null for any.</param>
 public sealed record ListLedgers(
     int Limit, LedgerName? After = null, string Prefix = "", string Search = "", LedgerState[]? States = null, LedgerName[]? Among = null)
-    : ShardQuestion<IReadOnlyList<LedgerInfo>>
+    : ShardQuery<IReadOnlyList<LedgerInfo>>
 {
     // Waking a sleeping ledger needs the lock on the directory's state, so a search copies only this many names each time it takes the
     // lock.

@@ -8,7 +8,7 @@ namespace Synod.Engine.Shards;
 /// <param name="From">The participant's cursor.</param>
 /// <param name="Accounts">The participant's accounts that the caller reads; null for all.</param>
 internal sealed record ListReservationChanges(int Participant, ulong From, IReadOnlyList<AccountId>? Accounts)
-    : ShardQuestion<ReservationChanges?>
+    : ShardQuery<ReservationChanges?>
 {
     /// <summary>The changes after which a page ends with its block, and the most expiries in one call.</summary>
     public const int PerPage = 1_000;

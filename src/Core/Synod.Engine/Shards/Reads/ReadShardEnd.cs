@@ -3,7 +3,7 @@ namespace Synod.Engine.Shards;
 /// <summary>
 /// Reads the log name (origin) and the encoded last block header of a shard that has ended because its ledger is being deleted.
 /// </summary>
-internal sealed record ReadShardEnd : ShardQuestion<(string Origin, byte[] Header)>
+internal sealed record ReadShardEnd : ShardQuery<(string Origin, byte[] Header)>
 {
     internal override async ValueTask<(string Origin, byte[] Header)> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

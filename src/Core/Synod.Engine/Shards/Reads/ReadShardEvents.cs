@@ -16,7 +16,7 @@ namespace Synod.Engine.Shards;
 /// this reveals whether the reader has seen entries that are now lost.
 /// </param>
 internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit, int MostLookedAt, Timeline Timeline = default)
-    : ShardQuestion<ShardEvents>
+    : ShardQuery<ShardEvents>
 {
     public override bool IsLong => true;
 

@@ -84,7 +84,7 @@ internal sealed partial class ShardReads
 /// <summary>
 /// Lists a shard's recoveries with data loss, oldest first. In each result, <see cref="Setback.KeptEntries"/> has only this shard's number.
 /// </summary>
-internal sealed record ListSetbacks : ShardQuestion<Setback[]>
+internal sealed record ListDataLosses : ShardQuery<Setback[]>
 {
     internal override async ValueTask<Setback[]> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {

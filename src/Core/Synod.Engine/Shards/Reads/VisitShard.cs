@@ -5,7 +5,7 @@ namespace Synod.Engine.Shards;
 /// The public signing key that the shard should change to, in Base64; empty for none. The result is false if the shard has not changed to
 /// that key.
 /// </param>
-internal sealed record VisitShard(string SignerKey = "") : ShardQuestion<bool>
+internal sealed record VisitShard(string SignerKey = "") : ShardQuery<bool>
 {
     /// <inheritdoc/>
     public override bool IsUse => false;

@@ -77,7 +77,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     private ShardKey Key => shard.Key;
 
     /// <summary>True if this leader, once deposed, gives up the shard instead of trying to lead it again.</summary>
-    private bool Yields => (_hasLed || _proposer.Earlier is not null) && _options.WhenDeposed != WhenDeposed.WalkAgain;
+    private bool Yields => (_hasLed || _proposer.Earlier is not null) && _options.WhenDeposed != WhenDeposed.Recover;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -356,7 +356,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         if (_mailbox.HasOnlyRiders)
         {
             var limit = TimeSpan.FromTicks(Math.Min(UntilNextExpiry().Ticks, MaxRiderWait.Ticks));
-            await _mailbox.WaitForUrgentAsync(limit, _ports.RiderTime ?? _ports.Time, cancellationToken);
+            await _mailbox.WaitForUrgentAsync(limit, _ports.CommitDelayTime ?? _ports.Time, cancellationToken);
         }
 
         if (_mailbox.Waiting < _options.ManyCommands)

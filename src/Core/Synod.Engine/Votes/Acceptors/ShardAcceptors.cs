@@ -26,7 +26,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
         : this(shard, ports.Store, options.AcceptorTimeout, ports.Time)
     {
         FirstSet = ports.FirstSet;
-        YieldsAtOnce = options.WhenDeposed == WhenDeposed.WalkAgain;
+        YieldsAtOnce = options.WhenDeposed == WhenDeposed.Recover;
     }
 
     public IStoreAcceptors Store => store;

@@ -142,7 +142,7 @@ public sealed partial class ClusterNode
         }
     }
 
-    private async ValueTask<HeardVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
+    private async ValueTask<ObservedVotes> AskProgressAsync(int number, CancellationToken cancellationToken)
     {
         var peer = PeerOf(number);
         var store = _description.Store!;

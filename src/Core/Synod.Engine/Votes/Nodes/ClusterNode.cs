@@ -27,7 +27,7 @@ public sealed partial class ClusterNode(
 {
     private const string Majority = "a majority of the nodes";
 
-    private readonly ConcurrentDictionary<int, HeardVotes> _heard = [];
+    private readonly ConcurrentDictionary<int, ObservedVotes> _heard = [];
 
     // A random id of this process, which is part of each cursor that HeardAfter returns. The cursor's counter restarts with each process,
     // so a cursor from an earlier process must be recognized.
@@ -70,7 +70,7 @@ public sealed partial class ClusterNode(
     /// </summary>
     /// <param name="waiting">Called after each attempt that has to wait for other nodes.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">The nodes were started with conflicting settings.</exception>
+    /// <exception cref="NodeRefusedException">The nodes were started with conflicting settings.</exception>
     /// <exception cref="StoreException">The disk fails.</exception>
     public async Task JoinAsync(Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
@@ -82,7 +82,7 @@ public sealed partial class ClusterNode(
         var complete = await FirstStart.RunAsync(_description, peers, waiting, time, cancellationToken);
         if (complete.HasAcceptor && CreationRefusal?.Invoke(complete) is { } refusal)
         {
-            throw new MachineRefusedException(refusal);
+            throw new NodeRefusedException(refusal);
         }
 
         if (complete.HasAcceptor)
@@ -100,7 +100,7 @@ public sealed partial class ClusterNode(
     /// </summary>
     /// <param name="waiting">Called after each attempt that has to wait for other nodes.</param>
     /// <param name="cancellationToken">Ends the waiting.</param>
-    /// <exception cref="MachineRefusedException">
+    /// <exception cref="NodeRefusedException">
     /// The nodes were started with conflicting settings, or the store's format is too new.
     /// </exception>
     /// <exception cref="StoreException">The disk fails.</exception>
@@ -184,16 +184,16 @@ public sealed partial class ClusterNode(
     /// cursor <paramref name="position"/>. If the cursor is null or from an earlier process, it returns all shards.
     /// </summary>
     /// <exception cref="StoreException">The request names another store, or an invalid acceptor number.</exception>
-    public HeardChanges HeardAfter(string store, int acceptor, string? position)
+    public ObservedChanges HeardAfter(string store, int acceptor, string? position)
     {
         RequireStore(store);
         var heard = _gaps is null ? throw new StoreException("It is starting.")
-            : acceptor is > 0 and <= ushort.MaxValue ? _heard.GetValueOrDefault(acceptor) ?? new HeardVotes()
+            : acceptor is > 0 and <= ushort.MaxValue ? _heard.GetValueOrDefault(acceptor) ?? new ObservedVotes()
             : throw new StoreException($"The store has no acceptor {acceptor}.");
         var (marks, last) = heard.ChangedAfter(
             position?.Split('-') is [var process, var number] && process == _process
                 && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var change) ? change : 0);
-        return new HeardChanges(marks, string.Create(CultureInfo.InvariantCulture, $"{_process}-{last}"));
+        return new ObservedChanges(marks, string.Create(CultureInfo.InvariantCulture, $"{_process}-{last}"));
     }
 
     /// <summary>
@@ -253,7 +253,7 @@ public sealed partial class ClusterNode(
         }
     }
 
-    private HeardVotes Heard(int acceptor) => _heard.GetOrAdd(acceptor, _ => new HeardVotes());
+    private ObservedVotes Heard(int acceptor) => _heard.GetOrAdd(acceptor, _ => new ObservedVotes());
 
     private string AddressOf(int number) => Plan.Find(number) is { } place
         ? _acceptors?.AddressOf(place) ?? place.At
@@ -274,7 +274,7 @@ public sealed partial class ClusterNode(
             var answers = await NodeCalls.AskEachAsync(Others, AskOtherAsync, time, cancellationToken);
             var known = answers.Select(answer => answer.Value).OfType<NodeDescription>().Append(_description).ToArray();
             var format = Math.Max(known.Max(machine => machine.Format), StoreFormats.OldestWritten);
-            await RaiseFormatAsync(format <= StoreFormats.Newest ? format : throw new MachineRefusedException(TooNew(format)));
+            await RaiseFormatAsync(format <= StoreFormats.Newest ? format : throw new NodeRefusedException(TooNew(format)));
             var voters = plan.Newest.Count(place => known.Any(machine => machine.HasAcceptor && machine.Place == place.Number));
             if (voters >= Quorum.Majority(plan.Newest.Count) && plan.Revision == Plan.Revision)
             {

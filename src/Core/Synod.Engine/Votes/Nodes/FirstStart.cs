@@ -21,7 +21,7 @@ internal static class FirstStart
     /// nodes, because its id is computed from all their ids.
     /// </summary>
     /// <returns>The node's completed description. The caller saves it after creating the acceptor's file.</returns>
-    /// <exception cref="MachineRefusedException">The nodes were started with conflicting settings.</exception>
+    /// <exception cref="NodeRefusedException">The nodes were started with conflicting settings.</exception>
     public static async Task<NodeDescription> RunAsync(
         NodeDescription own, INodePeers peers, Action<NodeWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -86,7 +86,7 @@ internal static class FirstStart
     {
         if (all.DistinctBy(machine => machine.Id).Count() < all.Length)
         {
-            throw new MachineRefusedException($"Two addresses of {ListOf(own)} lead to the same directory. Each node needs its own.");
+            throw new NodeRefusedException($"Two addresses of {ListOf(own)} lead to the same directory. Each node needs its own.");
         }
 
         var place = Array.FindIndex(all, machine => machine.Id == own.Id) + 1;
@@ -97,7 +97,7 @@ internal static class FirstStart
         {
             return own.Backup is null && inUse.Machines.Count == all.Length
                 ? Joined(own, inUse, place)
-                : throw new MachineRefusedException(
+                : throw new NodeRefusedException(
                     $"The nodes {ListOf(inUse)} have a store already. A restore, or another list, needs empty directories on all.");
         }
 
@@ -110,7 +110,7 @@ internal static class FirstStart
         // later.
         if (all.Length == 1)
         {
-            throw new MachineRefusedException(
+            throw new NodeRefusedException(
                 $"The list names only this node, {ListOf(own)}, and its directory has no store. To join a store, name a node that has it. "
                 + "A new store begins with a single server, or with 3, 5 or 7 nodes.");
         }
@@ -142,7 +142,7 @@ internal static class FirstStart
                 : ("origin", other.Origin, own.Origin);
             if (there != here)
             {
-                throw new MachineRefusedException(
+                throw new NodeRefusedException(
                     $"The {what} of the node {own.Machines[i]} is {there ?? "none"}, and that of this one is {here ?? "none"}. "
                     + "Start all nodes with the same value.");
             }

@@ -7,7 +7,7 @@ using Synod.Client;
 namespace Synod.Grains;
 
 /// <summary>
-/// Limits the calls that a silo's <see cref="FrontGrain"/>s run at once (docs/internals/orleans.md, "Back-pressure"). Further calls wait
+/// Limits the calls that a silo's <see cref="RouterGrain"/>s run at once (docs/internals/orleans.md, "Back-pressure"). Further calls wait
 /// here, and are refused shortly before their callers would give up.
 /// </summary>
 /// <remarks>Heartbeats, votes and the steps of cross-shard commits go to other grains, so they never wait here.</remarks>
@@ -55,7 +55,7 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
 
     public Task Invoke(IIncomingGrainCallContext context)
     {
-        if (context.Grain is not FrontGrain)
+        if (context.Grain is not RouterGrain)
         {
             return context.Invoke();
         }
@@ -66,11 +66,11 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
             return TryCancelWaiting(context) ? Task.CompletedTask : context.Invoke();
         }
 
-        var call = new FrontCall(context);
+        var call = new RouterCall(context);
         return call.Kind == CallKind.Unlimited ? context.Invoke() : AdmitAsync(context, call);
     }
 
-    private async Task AdmitAsync(IIncomingGrainCallContext context, FrontCall call)
+    private async Task AdmitAsync(IIncomingGrainCallContext context, RouterCall call)
     {
         var ledger = call.Ledger;
         if (!limiter.TryEnter(ledger) && !await WaitAsync(context, call, ledger))
@@ -89,7 +89,7 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
         }
     }
 
-    private async Task<bool> WaitAsync(IIncomingGrainCallContext context, FrontCall call, string ledger)
+    private async Task<bool> WaitAsync(IIncomingGrainCallContext context, RouterCall call, string ledger)
     {
         var patience = call.FindTimeLeft(messaging.Value.ResponseTimeout) * WaitingShare;
         var waiting = new WaitingCall(ledger, call.Kind == CallKind.Urgent, call.ContentBytes, patience) { ReviewAfter = ReviewAfter };

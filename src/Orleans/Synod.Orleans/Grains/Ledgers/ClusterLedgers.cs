@@ -27,7 +27,7 @@ internal sealed class ClusterLedgers(
 
     public override ServiceRole? Role => fencing.Fencing?.Role;
 
-    public override IReadOnlyList<FollowerAnswer> Followers => fencing.Fencing?.Followers ?? [];
+    public override IReadOnlyList<ReplicaReport> Followers => fencing.Fencing?.Followers ?? [];
 
     public override string SiloAlias => _aliases.Of(places.Here);
 

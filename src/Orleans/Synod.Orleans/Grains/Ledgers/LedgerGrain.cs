@@ -7,7 +7,7 @@ namespace Synod.Grains;
 /// The grain that client apps call for one ledger. It forwards each call to the <see cref="ILedgerService"/> of the silo that received the
 /// call.
 /// </summary>
-internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
+internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
 {
     private readonly ILedgerService _service;
 
@@ -238,7 +238,7 @@ internal abstract class LedgerGrain : FrontGrain, ILedgerGrain
 }
 
 /// <summary>The grain that client apps call for the list of ledgers. Like <see cref="LedgerGrain"/>, it only forwards each call.</summary>
-internal abstract class DirectoryGrain(ILedgerService service) : FrontGrain, IDirectoryGrain
+internal abstract class DirectoryGrain(ILedgerService service) : RouterGrain, IDirectoryGrain
 {
     public Task<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) =>
         service.ListLedgersAsync(cancellationToken).AsTask();

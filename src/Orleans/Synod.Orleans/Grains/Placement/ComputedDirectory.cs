@@ -7,7 +7,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// An Orleans grain directory that computes each grain's silo, and neither stores locations nor asks other silos. A slot grain runs on the
-/// silo of the shard that calls it, and a <see cref="FrontGrain"/> on its caller's silo. A shard and its standby run where
+/// silo of the shard that calls it, and a <see cref="RouterGrain"/> on its caller's silo. A shard and its standby run where
 /// <see cref="ShardLocations"/> puts them.
 /// </summary>
 /// <remarks>
@@ -50,7 +50,7 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     }
 
     /// <summary>
-    /// Makes this the directory of the <see cref="FrontGrain"/>s. Orleans would otherwise consult its distributed directory before the
+    /// Makes this the directory of the <see cref="RouterGrain"/>s. Orleans would otherwise consult its distributed directory before the
     /// first call, and could wait there for a silo that does not respond.
     /// </summary>
     /// <remarks>

@@ -59,9 +59,9 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
     public async ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
         _confirmed.Raise(await AskAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken));
 
-    public ValueTask<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question switch
+    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) => question switch
     {
-        ShardQuestion<StepFacts> { IsSmall: true } facts => GatherAsync<T>(new FactsCall(facts), cancellationToken),
+        ShardQuery<StepFacts> { IsSmall: true } facts => GatherAsync<T>(new FactsCall(facts), cancellationToken),
         _ => AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken),
     };
 

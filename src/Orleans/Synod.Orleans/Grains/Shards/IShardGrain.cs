@@ -28,7 +28,7 @@ internal interface IShardGrain : IGrainWithStringKey
     Task ReleaseAsync([Immutable] IdRelease release);
 
     [Alias("ask")]
-    Task<T> AskAsync<T>([Immutable] ShardQuestion<T> question, CancellationToken cancellationToken);
+    Task<T> AskAsync<T>([Immutable] ShardQuery<T> question, CancellationToken cancellationToken);
 
     /// <returns>The shard's height afterwards.</returns>
     [Alias("confirm")]

@@ -88,7 +88,7 @@ internal sealed record LookCall(TransactionId[] Ids, ulong Height) : ShardCall
 }
 
 [GenerateSerializer, Immutable, Alias("synod.FactsCall")]
-internal sealed record FactsCall(ShardQuestion<StepFacts> Question) : ShardCall
+internal sealed record FactsCall(ShardQuery<StepFacts> Question) : ShardCall
 {
     protected override async Task<object?> AnswerAsync(ShardGrain shard) => await shard.AskAsync(Question, CancellationToken.None);
 }

@@ -86,7 +86,7 @@ internal sealed partial class ShardGrain
         return register.ReleaseAsync(release).AsTask();
     }
 
-    public Task<T> AskAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) =>
+    public Task<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
         question.ReadsHistory ? AnswerInTimeAsync(question, cancellationToken) : AnswerAsync(question, cancellationToken);
 
     public Task<ulong> ConfirmAsync(CancellationToken cancellationToken) =>
@@ -144,11 +144,11 @@ internal sealed partial class ShardGrain
 
     private Task<CallOutcome[]> MakeAllAsync(ShardCall[] calls) => Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this)));
 
-    private Task<T> AnswerAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken) => question.IsLong
+    private Task<T> AnswerAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) => question.IsLong
         ? AnswerOnThreadPoolAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)
         : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
 
-    private async Task<T> AnswerInTimeAsync<T>(ShardQuestion<T> question, CancellationToken cancellationToken)
+    private async Task<T> AnswerInTimeAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(options.ReadTimeout, ClusterPorts.SiloTime);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);

@@ -45,7 +45,7 @@ internal sealed partial class ShardGrain(
     private IdRegister? _register;
     private Task _loop = Task.CompletedTask;
     private Task _keeper = Task.CompletedTask;
-    private CheckpointKeeper? _checkpoints;
+    private CheckpointSaver? _checkpoints;
     private LocalInbox? _inbox;
 
     // The refusal for a call that arrives while an idle ledger is being closed. The caller retries, which activates the grain again.
@@ -84,7 +84,7 @@ internal sealed partial class ShardGrain(
 
         if (ports.Checkpoints is { } log)
         {
-            _checkpoints = new CheckpointKeeper(_shard, log, ports.Time);
+            _checkpoints = new CheckpointSaver(_shard, log, ports.Time);
             background.Start(BackgroundWork.Checkpoints, _checkpoints.RunAsync, _leaving.Token);
         }
 

@@ -20,7 +20,7 @@ public static class DirectoryStore
         return new Opened(directory)
         {
             IsNew = isNew,
-            Counter = memory is null ? null : new SetbackCounter(files, memory, directory.StoreId, TimeProvider.System),
+            Counter = memory is null ? null : new RollbackCounter(files, memory, directory.StoreId, TimeProvider.System),
 
             // A first start cannot have --must-exist.
             MemoryWarning = isNew || mustExist ? null : memory?.Warning,
@@ -73,7 +73,7 @@ public static class DirectoryStore
             return replaced;
         }
 
-        return SetbackCounter.IsSetBack(files, memory, manifest.StoreId)
+        return RollbackCounter.IsSetBack(files, memory, manifest.StoreId)
             ? $"'{files.Root}' was set back, or is an older copy: '{memory.Folder}' remembers a later state of this store. "
                 + $"If the newest directory still exists, use that one. Otherwise {promote}."
             : null;
@@ -81,7 +81,7 @@ public static class DirectoryStore
 
     private sealed class Opened(SqliteStoreDirectory directory, SiloLock? siloLock = null, SqliteShardIndex? ownIndex = null) : Store
     {
-        public SetbackCounter? Counter { get; init; }
+        public RollbackCounter? Counter { get; init; }
 
         public string? MemoryWarning { get; init; }
 
@@ -101,7 +101,7 @@ public static class DirectoryStore
 
         public override IStoreFormat Format => directory.Format;
 
-        public override MendingPorts Mending => directory.Mending(ownIndex);
+        public override RepairPorts Mending => directory.Mending(ownIndex);
 
         public override IReadOnlyList<string> Warnings =>
             [.. directory.Warnings, .. new[] { MemoryWarning, Counter?.Warning }.OfType<string>()];

@@ -20,7 +20,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     private readonly FileStream _held;
     private readonly RestoredVotes? _restored;
     private SqliteSlotStore? _votes;
-    private volatile SetbackCounter? _counter;
+    private volatile RollbackCounter? _counter;
 
     private NodeDirectory(StoreFiles files, FileStream held, NodeDescription description, RestoredVotes? restored)
     {
@@ -39,7 +39,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <summary>The memory of a signing key outside the directory, by which it notices that it was set back; null for none.</summary>
     public KeyMemory? Memory { get; private init; }
 
-    /// <inheritdoc cref="SetbackCounter.Warning"/>
+    /// <inheritdoc cref="RollbackCounter.Warning"/>
     public string? Warning => _counter?.Warning;
 
     /// <inheritdoc cref="IStoreFormat.CreatorFormat"/>
@@ -108,7 +108,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
         using var held = DirectoryLock.Take(files.Lock);
         StoreDirectoryException.ThrowIf(files.IsServed() ? $"A process serves '{files.Root}'. Stop it first." : null);
         CopyCheck.Accept(files, files.OwnVotes);
-        SetbackCounter.Overtake(files, TimeProvider.System);
+        RollbackCounter.Overtake(files, TimeProvider.System);
     }
 
     /// <summary>Opens the acceptor of a directory only to read it, while its node may run.</summary>
@@ -167,7 +167,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
         var name = $"{description.Store}-{description.Place}";
         RequireNewest(path, name);
-        _counter = Memory is null ? null : new SetbackCounter(_files, Memory, name, TimeProvider.System);
+        _counter = Memory is null ? null : new RollbackCounter(_files, Memory, name, TimeProvider.System);
         _votes.IndexShortRecords();
         _votes.DeleteSweepNotes();
         return _votes;
@@ -232,7 +232,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     // The other nodes cannot tell that an acceptor has forgotten votes if they were set back with it.
     private void RequireNewest(string path, string name)
     {
-        var cause = Memory is not null && SetbackCounter.IsSetBack(_files, Memory, name)
+        var cause = Memory is not null && RollbackCounter.IsSetBack(_files, Memory, name)
             ? $"Its directory was set back, or is an older copy: '{Memory.Folder}' remembers a later state."
             : CopyCheck.AreCopies(_files, [path]) ? "Its file is a copy, and may lack votes." : null;
         if (cause is not null)

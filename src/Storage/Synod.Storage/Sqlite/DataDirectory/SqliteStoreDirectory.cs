@@ -80,8 +80,8 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
 
     /// <summary>The ports for repairing its votes.</summary>
     /// <param name="index">The index of the process, if that is not the directory's.</param>
-    public MendingPorts Mending(SqliteShardIndex? index = null) =>
-        MendingPorts.Of(Sets, new CheckNotesFile((index ?? Index).Directory), new CryptographicEntropy(), TimeProvider.System) with
+    public RepairPorts Mending(SqliteShardIndex? index = null) =>
+        RepairPorts.Of(Sets, new CheckNotesFile((index ?? Index).Directory), new CryptographicEntropy(), TimeProvider.System) with
         {
             CopyNotes = new CopyNotesFile((index ?? Index).Directory, Origin),
         };
@@ -98,7 +98,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <exception cref="StoreDirectoryException">The directory cannot be used; the message is for an operator.</exception>
     public static SqliteStoreDirectory OpenOrCreate(
         string path, int? acceptors, string? origin, TimeProvider clock, string? key = null, int? maxFormat = null) =>
-        FollowerDirectory.IsAt(path)
+        ReplicaDirectory.IsAt(path)
             ? throw new StoreDirectoryException($"'{path}' is a read replica's directory. Serve it with --follow, or see synod promote.")
             : Open(path, acceptors, origin, clock, key, maxFormat, refusesCopy: true);
 
@@ -156,7 +156,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
 
         manifest.ForWriting().In(timeline).Write(files.Manifest);
         CopyCheck.Accept(files, files.OwnVotes);
-        SetbackCounter.Overtake(files, TimeProvider.System);
+        RollbackCounter.Overtake(files, TimeProvider.System);
     }
 
     /// <summary>Waits for running operations, then closes all files.</summary>

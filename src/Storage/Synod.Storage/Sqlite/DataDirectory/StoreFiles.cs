@@ -20,7 +20,7 @@ internal sealed record StoreFiles(string Root)
     /// <summary>When the acceptors' files were created (<see cref="CopyCheck"/>).</summary>
     public string Creation => Path.Combine(Root, "synod.files");
 
-    /// <summary>The directory's side of the <see cref="SetbackCounter"/>.</summary>
+    /// <summary>The directory's side of the <see cref="RollbackCounter"/>.</summary>
     public string Count => Path.Combine(Root, "synod.count");
 
     /// <summary>The files of the acceptors that are in this directory.</summary>

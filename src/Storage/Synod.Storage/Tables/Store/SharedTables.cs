@@ -84,8 +84,8 @@ public sealed record SharedTables(
     /// stored ones, since reading every record would be billed.
     /// </summary>
     /// <param name="notes">Saves how far the search for missing votes has got.</param>
-    public MendingPorts Mending(ICheckNotes notes) =>
-        MendingPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
+    public RepairPorts Mending(ICheckNotes notes) =>
+        RepairPorts.Of(Sets, notes, new CryptographicEntropy(), TimeProvider.System) with { ChecksRecords = false };
 
     /// <summary>Checks that an acceptor's table service currently has the acceptor's row and the table of votes.</summary>
     /// <returns>The connection to that table service. It may contain a secret, so never display it.</returns>

@@ -57,7 +57,7 @@ public sealed class TablesStore : Store
     public override ICheckpointLog Checkpoints => Tables.Checkpoints;
 
     /// <inheritdoc/>
-    public override MendingPorts Mending =>
+    public override RepairPorts Mending =>
         Tables.Mending(new CheckNotesFile(IndexPath)) with { CopyNotes = new CopyNotesFile(IndexPath, Origin) };
 
     /// <inheritdoc/>

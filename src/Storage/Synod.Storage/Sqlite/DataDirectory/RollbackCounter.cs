@@ -1,0 +1,93 @@
+using System.Globalization;
+
+namespace Synod.Storage.Sqlite;
+
+/// <summary>
+/// Notices a data directory that was set back without becoming a copy, as by a disk snapshot. A counter rises in <c>synod.count</c>, and
+/// then in the <see cref="KeyMemory"/>. So it is lower in the directory only if the directory has lost writes.
+/// </summary>
+/// <remarks>It rises when the votes are opened and closed, and each minute in between.</remarks>
+internal sealed class RollbackCounter : IAsyncDisposable
+{
+    public static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    private readonly StoreFiles _files;
+    private readonly string _remembered;
+    private readonly ITimer _timer;
+    private volatile string? _warning;
+
+    /// <param name="votes">Names the directory's votes among all that the key serves.</param>
+    public RollbackCounter(StoreFiles files, KeyMemory memory, string votes, TimeProvider time)
+    {
+        _files = files;
+        _remembered = PathIn(memory, votes);
+        Advance();
+        _timer = time.CreateTimer(_ => Advance(), null, Period, Period);
+    }
+
+    /// <summary>Why the counter does not rise; null if it does.</summary>
+    public string? Warning => _warning;
+
+    /// <summary>True if the key remembers a later state of the directory. One without votes has nothing to forget.</summary>
+    public static bool IsSetBack(StoreFiles files, KeyMemory memory, string votes) => IsSetBack(files, PathIn(memory, votes));
+
+    /// <summary>Puts a directory ahead of all its other copies, without knowing their counters.</summary>
+    /// <remarks>The milliseconds since 1970 rise much faster than any counter.</remarks>
+    public static void Overtake(StoreFiles files, TimeProvider time) =>
+        Write(files.Count, Math.Max(Read(files.Count) + 1, time.GetUtcNow().ToUnixTimeMilliseconds()));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _timer.DisposeAsync();
+        Advance();
+    }
+
+    private static string PathIn(KeyMemory memory, string votes) => Path.Combine(memory.Folder, votes + ".count");
+
+    // The reads are in the opposite order of the writes, since another process may be counting.
+    private static bool IsSetBack(StoreFiles files, string remembered) => Read(remembered) > Read(files.Count) && files.OwnVotes.Length > 0;
+
+    private static long Read(string path)
+    {
+        try
+        {
+            return long.TryParse(SharedFile.ReadAllText(path), CultureInfo.InvariantCulture, out var count) ? count : 0;
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            return 0;
+        }
+    }
+
+    private static void Write(string path, long count) =>
+        DurableFile.WriteAllText(path, string.Create(CultureInfo.InvariantCulture, $"{count}\n"));
+
+    private void Advance()
+    {
+        // The key's memory reports a folder that cannot be made.
+        if (!Directory.Exists(Path.GetDirectoryName(_remembered)))
+        {
+            return;
+        }
+
+        try
+        {
+            // Counting at the empty mount point of a detached volume would make that volume look set back at its return.
+            if (_files.OwnVotes is [])
+            {
+                return;
+            }
+
+            using var held = DirectoryLock.Take(_files.Lock);
+            StoreDirectoryException.ThrowIf(IsSetBack(_files, _remembered) ? "Its files were replaced while it was open." : null);
+            var next = Math.Max(Read(_files.Count), Read(_remembered)) + 1;
+            Write(_files.Count, next);
+            Write(_remembered, next);
+            _warning = null;
+        }
+        catch (Exception error) when (error is StoreDirectoryException || NoteFile.IsOfTheDisk(error))
+        {
+            _warning = $"'{_remembered}' is not renewed, so a snapshot of '{_files.Root}' may go unnoticed at a start. {error.Message}";
+        }
+    }
+}
