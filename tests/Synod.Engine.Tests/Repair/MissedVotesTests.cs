@@ -345,6 +345,38 @@ public sealed class MissedVotesTests
     }
 
     [Fact]
+    public async Task An_erasure_rewrites_only_the_versions_that_an_acceptor_still_has()
+    {
+        await using var rig = await Rig.StartAsync();
+        var keys = new ReplicatedValue(ReplicatedValue.Keys, rig.Store.Open(), new SeededEntropy(77), Simulated.Time);
+        await WriteAsync("Babbage", "Lovelace");
+        await keys.EraseEarlierAsync(default);
+        var erased = rig.Store[1].Peek(ReplicatedValue.Keys, 1)!.Vote!.Ballot;
+        await WriteAsync("nobody");
+        rig.Store.Lose(3);
+        await keys.EraseEarlierAsync(default);
+        Assert.NotEqual(erased, rig.Store[1].Peek(ReplicatedValue.Keys, 1)!.Vote!.Ballot);
+        rig.BringBack(3);
+
+        await keys.EraseEarlierAsync(default);
+
+        Assert.DoesNotContain(rig.Blocks(3, ReplicatedValue.Keys), text => text.Contains("Lovelace", StringComparison.Ordinal));
+        erased = rig.Store[1].Peek(ReplicatedValue.Keys, 1)!.Vote!.Ballot;
+        await keys.EraseEarlierAsync(default);
+        Assert.Equal(erased, rig.Store[1].Peek(ReplicatedValue.Keys, 1)!.Vote!.Ballot);
+
+        async Task WriteAsync(params string[] texts)
+        {
+            foreach (var text in texts)
+            {
+                Assert.True(await keys.TryReplaceAsync(await keys.ReadAsync(default), text, default));
+            }
+
+            await Simulated.AdvanceAsync(Soon);
+        }
+    }
+
+    [Fact]
     public async Task An_erasure_of_a_key_name_that_missed_an_acceptor_completes_by_itself()
     {
         await using var rig = await Rig.StartAsync();

@@ -94,10 +94,13 @@ public sealed partial class ReplicatedValue
         var slots = new SortedSet<ulong>(versions.Where(one => erase(one.Text!) != one.Text).Select(one => one.Number));
         foreach (var place in store.Plan.All)
         {
-            slots.UnionWith(await SearchAsync(place.Number, last, text => erase(text) != text, missing, cancellationToken));
+            slots.UnionWith(await SearchAsync(place.Number, last, HasText, missing, cancellationToken));
         }
 
-        await EraseSlotsAsync(_ => slots, versions.Select(version => version.Number), Erase, missing, cancellationToken);
+        await EraseSlotsAsync(
+            _ => Task.FromResult<IEnumerable<ulong>>(slots), versions.Select(version => version.Number), Erase, missing, cancellationToken);
+
+        bool HasText(ulong _, Vote? vote) => vote is not null && TextOf(vote.Value) is { } text && erase(text) != text;
 
         ReadOnlyMemory<byte> Erase(ReadOnlyMemory<byte> value) =>
             TextOf(value) is { } text ? (byte[])[.. value.Span[..HeadBytes], .. Encoding.UTF8.GetBytes(erase(text))] : value;
@@ -119,7 +122,7 @@ public sealed partial class ReplicatedValue
     }
 
     private async Task<List<ulong>> SearchAsync(
-        int number, ulong last, Func<string, bool> isWanted, ISet<int> missing, CancellationToken cancellationToken)
+        int number, ulong last, Func<ulong, Vote?, bool> isWanted, ISet<int> missing, CancellationToken cancellationToken)
     {
         var acceptor = new AcceptorSet([store.Open(number, chain)], Timeouts.Acceptor, time) { Numbers = [number] };
         var found = new List<ulong>();
@@ -130,7 +133,7 @@ public sealed partial class ReplicatedValue
                 var answers = await acceptor.ReadAsync(new Slot(slot), (int)Math.Min(last - slot + 1, SlotsAtOnce), cancellationToken);
                 foreach (var state in answers[0]!.DefaultIfEmpty(SlotState.Empty))
                 {
-                    found.AddRange(state.Vote is { } vote && TextOf(vote.Value) is { } text && isWanted(text) ? [slot] : []);
+                    found.AddRange(isWanted(slot, state.Vote) ? [slot] : []);
                     slot++;
                 }
             }

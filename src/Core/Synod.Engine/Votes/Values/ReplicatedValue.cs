@@ -137,12 +137,9 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
     /// <param name="missing">Receives the numbers of the acceptors that did not answer, and may still hold the texts.</param>
     internal async Task EraseEarlierAsync(ISet<int> missing, CancellationToken cancellationToken)
     {
-        await EraseSlotsAsync(Earlier, alsoInRetired: [], Cut, missing, cancellationToken);
+        await EraseSlotsAsync(newest => FindUnerasedAsync(newest, cancellationToken), alsoInRetired: [], Cut, missing, cancellationToken);
 
         static ReadOnlyMemory<byte> Cut(ReadOnlyMemory<byte> value) => value[..HeadBytes];
-
-        static IEnumerable<ulong> Earlier(TextVersion newest) =>
-            Enumerable.Range(1, Math.Max((int)newest.Number - 1, 0)).Select(number => (ulong)number);
     }
 
     /// <inheritdoc/>
@@ -189,8 +186,35 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         Since = SetOf(value) > last.Set ? last.Number + 1 : last.Since,
     };
 
+    // Returns the slots before the newest version that an erasure must rewrite. A slot is left out only if all acceptors have voted for a
+    // value without text under the same ballot. No delayed request can then bring the text back.
+    private async Task<IEnumerable<ulong>> FindUnerasedAsync(TextVersion newest, CancellationToken cancellationToken)
+    {
+        var last = Math.Max(newest.Number, 1) - 1;
+        var all = Enumerable.Range(1, (int)last).Select(number => (ulong)number);
+
+        // Retired acceptors are not searched, and the erasure on them needs the ballot of each slot's rewrite.
+        if (store.Plan is not { Stage: ChangeStage.None, Retired: [] } plan)
+        {
+            return all;
+        }
+
+        var ballots = new Dictionary<ulong, Ballot>();
+        var unerased = new SortedSet<ulong>();
+        var silent = new HashSet<int>();
+        foreach (var place in plan.All)
+        {
+            unerased.UnionWith(await SearchAsync(place.Number, last, IsUnerased, silent, cancellationToken));
+        }
+
+        return silent.Count > 0 ? all : unerased;
+
+        bool IsUnerased(ulong slot, Vote? vote) =>
+            vote is null || vote.Value.Length > HeadBytes || (!ballots.TryAdd(slot, vote.Ballot) && ballots[slot] != vote.Ballot);
+    }
+
     private async Task EraseSlotsAsync(
-        Func<TextVersion, IEnumerable<ulong>> slotsBefore, IEnumerable<ulong> alsoInRetired,
+        Func<TextVersion, Task<IEnumerable<ulong>>> slotsBefore, IEnumerable<ulong> alsoInRetired,
         Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> erase, ISet<int> missing, CancellationToken cancellationToken)
     {
         var ballots = new SortedDictionary<ulong, Ballot>();
@@ -201,7 +225,7 @@ public sealed partial class ReplicatedValue(ShardKey chain, IStoreAcceptors stor
         {
             highest = store.Plan.Highest;
             var newest = await ReadAsync(cancellationToken);
-            foreach (var number in slotsBefore(newest))
+            foreach (var number in await slotsBefore(newest))
             {
                 ballots[number] = await _acceptors.RewriteAsync(
                     number > newest.Since ? newest.Set : newest.Set - 1,
