@@ -97,6 +97,11 @@ public sealed class StoredBlock
     public bool IsPosting(int position) =>
         BytesAt(position).Span is var entry && EntryCodec.IsPosting(entry) && !EntryCodec.HasMetadata(entry);
 
+    /// <summary>True if an entry prepares, commits or releases a leg of a cross-shard transaction. The entry is not decoded.</summary>
+    /// <param name="position">The entry's position in the block, from 0.</param>
+    public bool IsLeg(int position) => BytesAt(position).Span is [_, var kind, ..]
+        && (EntryKind)kind is EntryKind.TransactionPrepared or EntryKind.HoldCommitted or EntryKind.HoldReleased;
+
     /// <summary>Reads the metadata beside an entry; null if there is none, or if it was erased.</summary>
     /// <param name="position">The entry's position in the block, from 0.</param>
     /// <exception cref="FormatException">It is unreadable.</exception>

@@ -32,7 +32,7 @@ public sealed record ListTransactions(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         ledger.RequireOnePerShard(Filter.Heights?.Count);
-        return TransactionList.Merge(await ledger.AskEachAsync(this, cancellationToken), isByDate: Filter.Dates is not null, Limit);
+        return await TryListNearestAsync(ledger, cancellationToken) ?? Merge(await ledger.AskEachAsync(this, cancellationToken));
     }
 
     internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
@@ -42,4 +42,21 @@ public sealed record ListTransactions(
         var filter = Filter with { PartOf = PartOf, PostedAmounts = PostedAmounts && hasAmounts };
         return new TransactionLists(shard).ListAsync(filter, After, Limit, cancellationToken);
     }
+
+    // Returns null if the filter may reject transactions, or if a longer scan could make the page fuller.
+    private async ValueTask<TransactionList?> TryListNearestAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        if (ledger.Shards.Count == 1 || PartOf is not null || Filter with { Dates = null, Heights = null } != new TransactionFilter())
+        {
+            return null;
+        }
+
+        var pages = await ledger.AskEachAsync(new ListNearestTransactions(Filter, After, Limit), cancellationToken);
+        var merged = Merge(pages);
+        var isShort = merged.Next is not null && merged.Transactions.Count < Limit && Array.Exists(
+            pages, page => page.Next == merged.Next && page.Transactions.Sum(PageSize.Of) < PageSize.OfShard(pages.Length));
+        return isShort ? null : merged;
+    }
+
+    private TransactionList Merge(TransactionList[] pages) => TransactionList.Merge(pages, isByDate: Filter.Dates is not null, Limit);
 }

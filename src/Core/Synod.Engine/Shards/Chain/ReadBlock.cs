@@ -34,6 +34,9 @@ internal sealed record ReadBlock(BlockRow Row, ReadOnlyMemory<byte> Bytes, Store
     /// <summary>True for a transaction that was posted at once and has no options, as nearly all entries are.</summary>
     public bool IsPosting(ulong entry) => Block.IsPosting(PositionOf(entry));
 
+    /// <summary>True for an entry that prepares, commits or releases a leg of a transaction that another shard decides.</summary>
+    public bool IsLeg(ulong entry) => Block.IsLeg(PositionOf(entry));
+
     public Attachment? AttachmentOf(ulong entry) => Block.AttachmentOf(PositionOf(entry));
 
     /// <summary>The metadata that an entry gave to an account or a transaction; null if it was erased.</summary>

@@ -9,6 +9,12 @@ namespace Synod.Engine.Shards;
 /// </summary>
 internal sealed partial class TransactionLists(ShardReads shard)
 {
+    // A page may pass this many entries for each candidate that it may examine. Most entries of a participant are legs, which cost little.
+    private const int EntriesPerCandidate = 4;
+
+    /// <summary>The maximum number of entries that a page passes, whether or not they may be transactions.</summary>
+    public int MaxEntries { get; init; } = ShardReads.MaxLookedAt;
+
     /// <summary>
     /// Lists the transactions that this shard has decided, newest first. A long search is cut short. The page then has fewer than
     /// <paramref name="limit"/> transactions, or none, and the next page continues the search.
@@ -26,8 +32,9 @@ internal sealed partial class TransactionLists(ShardReads shard)
             return new TransactionList([], null) { Heights = new([seen.Height]) };
         }
 
-        // One request may look at a limited number of entries, so each shard of the ledger gets an equal part of that limit.
+        // One request may look at a limited number of candidates, so each shard of the ledger gets an equal part of that limit.
         var mostLookedAt = shard.Read(s => Math.Max(1, ShardReads.MaxLookedAt / s.Shards));
+        var entriesLeft = Math.Min(MaxEntries, EntriesPerCandidate * mostLookedAt);
         var originals = new OriginalReferences(shard);
         var found = new List<TransactionView>();
         var fitting = new List<TransactionEntry>();
@@ -39,7 +46,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
         var budget = BudgetFor(filter);
         await foreach (var (place, creation) in candidates)
         {
-            var isSpent = lookedAt == mostLookedAt || budget is { IsSpent: true } || room <= 0;
+            var isSpent = lookedAt == mostLookedAt || entriesLeft == 0 || budget is { IsSpent: true } || room <= 0;
             if (isSpent || found.Count + fitting.Count == limit)
             {
                 await AddFittingAsync();
@@ -50,7 +57,8 @@ internal sealed partial class TransactionLists(ShardReads shard)
             }
 
             last = place;
-            lookedAt++;
+            entriesLeft--;
+            lookedAt += creation is null ? 0 : 1;
             budget?.Count(await shard.Blocks.OfEntryAsync(place.Index, cancellationToken));
             if (creation is { } entry && await FitsAsync(filter, entry, originals, cancellationToken) is { } made)
             {
@@ -186,7 +194,7 @@ internal sealed partial class TransactionLists(ShardReads shard)
         await foreach (var entry in shard.Blocks.ReadAheadAsync(candidates, entry => entry, expected, cancellationToken))
         {
             var block = await shard.Blocks.OfEntryAsync(entry, cancellationToken);
-            yield return (ChainPlace.Of(block.Place(shard.Key.Number, entry)), entry);
+            yield return (ChainPlace.Of(block.Place(shard.Key.Number, entry)), block.IsLeg(entry) ? null : entry);
         }
     }
 
