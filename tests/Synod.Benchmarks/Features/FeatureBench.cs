@@ -27,24 +27,28 @@ internal sealed class FeatureBench(FeaturePlan plan, FeatureService service, Can
 
     private int _turns;
 
-    public static async Task<List<FeatureCell>> RunAsync(FeaturePlan plan, int size, TextWriter log, CancellationToken stop)
+    /// <summary>Measures all rows at both sizes. The sizes take turns, so that a change of the machine's load affects both alike.</summary>
+    public static async Task<List<FeatureCell>> RunAsync(FeaturePlan plan, TextWriter log, CancellationToken stop)
     {
-        await using var service = await FeatureService.StartAsync(plan, stop);
-        var bench = new FeatureBench(plan, service, stop);
-        var ledgers = await bench.FillAsync(size);
+        await using var usualService = await FeatureService.StartAsync(plan, stop);
+        await using var largeService = await FeatureService.StartAsync(plan, stop);
+        var usual = new FeatureBench(plan, usualService, stop);
+        var large = new FeatureBench(plan, largeService, stop);
+        var ledgers = (await usual.FillAsync(size: 1)).Zip(await large.FillAsync(FeatureReport.LargeSize));
         var cells = new List<FeatureCell>();
         foreach (var feature in plan.Features)
         {
             var clock = Stopwatch.StartNew();
             foreach (var way in plan.Ways.Where(feature.Has))
             {
-                foreach (var books in ledgers.Where(books => feature.RunsOn(books.Shards, way)))
+                foreach (var (usualBooks, largeBooks) in ledgers.Where(pair => feature.RunsOn(pair.First.Shards, way)))
                 {
-                    cells.Add(await bench.MeasureCellAsync(feature, way, books));
+                    cells.Add(await usual.MeasureCellAsync(feature, way, usualBooks));
+                    cells.Add(await large.MeasureCellAsync(feature, way, largeBooks));
                 }
             }
 
-            await log.WriteLineAsync($"Size {size}, {feature.Name}: measured in {clock.ElapsedMilliseconds} ms");
+            await log.WriteLineAsync($"{feature.Name}: measured in {clock.ElapsedMilliseconds} ms");
             foreach (var failed in cells.Where(cell => cell.Feature == feature && cell.Failure is not null).DistinctBy(cell => cell.Way))
             {
                 await log.WriteLineAsync($"  Failed ({failed.Way}, shards: {failed.Shards}): {failed.Failure}");

@@ -71,11 +71,7 @@ internal static class FeaturesCommand
             throw new BenchmarkException(lack, ExitCode.Missing);
         }
 
-        FeatureCell[] cells =
-        [
-            .. await FeatureBench.RunAsync(plan, size: 1, console.Error, stop),
-            .. await FeatureBench.RunAsync(plan, FeatureReport.LargeSize, console.Error, stop),
-        ];
+        var cells = await FeatureBench.RunAsync(plan, console.Error, stop);
         FeatureReport.Write(console.Output, cells);
 
         // Another build may lack operations, but this one must do all.

@@ -23,6 +23,7 @@ internal static class BatchFeatures
         Batch("batch: payments, previewed", OnOneShard, preview: true),
         Batch("batch: payments, atomic", OnOneShard, atomic: true),
         Batch("batch: open accounts", t => t.Books.Many(Items, n => Open(AccountId.Parse($"{t.New}:{n}")))),
+        Batch("batch: reservations", Reservations),
         Batch("batch: post reservations", t => t.Books.Many(Items, n => new PostPending(IdOf(t, n), null)), Reservations),
         Batch("batch: void reservations", t => t.Books.Many(Items, n => new VoidPending(IdOf(t, n))), Reservations),
         Batch(
