@@ -113,6 +113,21 @@ public sealed class WholeFileTests
         Assert.Equal("bank -700 in 3", await Downloads.OutcomeAsync(map, Encoding.UTF8.GetBytes(First + "2026-03-04,Fee,,-1.00,93.00\n")));
     }
 
+    [Theory]
+    [InlineData("2026-04-01,Zorp,,950.00,950.00\n", "stopped by Zorp")]
+    [InlineData("2026-04-01,Zorp,,50.00,950.00\n", "stopped by Zorp")]
+    [InlineData("2026-04-01,Zorp,,50.00,900.00\n2026-04-01,Zorp,,50.00,950.00\n", "bank 9600 in 3")]
+    [InlineData(",,Opening balance,,900.00\n2026-04-01,Zorp,,50.00,950.00\n", "bank 4600 in 2")]
+    [InlineData("2026-04-01,Card purchase,,-50.00,950.00\n", "bank -5400 in 2")]
+    public async Task A_new_kind_in_the_first_line_needs_a_balance_that_checks_it(string start, string outcome)
+    {
+        const string Header = "Date,Type,Text,Amount,Balance\n";
+        var map = await Downloads.MapOfAsync(Header + "2026-03-02,Card,Tea,-4.00,96.00\n2026-03-03,Card,Bus,-2.00,94.00\n", "--asset EUR");
+        var file = Header + start + "2026-04-02,Card,Tea,-4.00,946.00\n";
+
+        Assert.Equal(outcome, await Downloads.OutcomeAsync(map, Encoding.UTF8.GetBytes(file)));
+    }
+
     [Fact]
     public async Task A_net_change_answers_the_questions_that_it_can()
     {

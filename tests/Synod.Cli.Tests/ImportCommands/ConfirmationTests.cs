@@ -62,6 +62,22 @@ public sealed class ConfirmationTests(Bookkeeper books) : IClassFixture<Bookkeep
         Assert.Equal(balance, await books.BalanceAsync("bank"));
     }
 
+    [Theory]
+    [InlineData("--positive out", false)]
+    [InlineData("--positive in", true)]
+    [InlineData("--positive out --net-change -64.00", true)]
+    public async Task A_closing_balance_proves_no_mapping_whose_lines_the_ledger_refuses(string options, bool isConfirmed)
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Plain);
+        await books.RunAsync("import", "bank", Plain, 0, "3 new");
+        var suggest = $"import {_directory.Write("file", Plain)} --suggest {_directory["map"]} --asset EUR --closing-balance 64.00";
+
+        await books.RunAsync($"{suggest} {options}", 0, isConfirmed ? "Import with" : "figure with --net-change AMOUNT, or say --yes");
+
+        Assert.Equal(isConfirmed, Synod.Import.ImportMap.Parse(await File.ReadAllTextAsync(_directory["map"])).IsConfirmed);
+    }
+
     [Fact]
     public async Task A_new_kind_in_the_last_line_stops_the_import_before_its_first_batch()
     {

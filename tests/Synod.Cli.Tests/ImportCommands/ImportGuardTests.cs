@@ -69,6 +69,21 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         await books.RunAsync("import", "bank", Savings, 0, "2 new");
     }
 
+    [Theory]
+    [InlineData("2025-11-28,Interest,500.00\n", 5, "0 new, 0 already there, 2 refused")]
+    [InlineData(Shared + "2025-11-28,Interest,500.00\n", 0, "1 new, 3 already there")]
+    public async Task Only_mostly_equal_lines_show_that_a_table_is_of_the_same_account(string lines, int code, string outcome)
+    {
+        var second = Header + lines + Fee;
+        var first = Early + Fee;
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(first, "--yes");
+        await books.RunAsync("import", "bank", first, 0, "4 new");
+        await books.SuggestPlainlyAsync(second, "--yes --positive in");
+
+        await books.RunAsync("import", "bank", second, code, outcome);
+    }
+
     [Fact]
     public async Task Later_overlapping_and_repeated_tables_need_no_account()
     {
@@ -181,6 +196,10 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
     [InlineData("Main", "MAIN", true)]
     [InlineData("Main", "Savings", false)]
     [InlineData("1234567/01", "1234567/02", false)]
+    [InlineData("1234567/00", "1234567/01", false)]
+    [InlineData("1234567/01", "1234567/10", false)]
+    [InlineData("1234567/00", "1234567-00 EUR", true)]
+    [InlineData("000417164300", "NL91ABNA0417164300", true)]
     [InlineData("DE89100200300001234567", "DE12100200300007654321", false)]
     public void The_number_of_a_bank_account_is_recognized_in_another_format(string one, string other, bool areAlike) =>
         Assert.Equal(areAlike, Synod.Import.BankAccountNumbers.AreAlike(one, other));

@@ -128,6 +128,11 @@ internal sealed class BalanceCheck(bool isDebt)
             return;
         }
 
+        if (isFirst && _opening?.Stated!.Balance + change != balance)
+        {
+            Coverage.NoteUnchecked(row);
+        }
+
         // Lines without a balance may or may not count: some banks give the balance once a day, others omit it on pending lines.
         _last[account] = (balance, row.Line.Number, BigInteger.Zero, isFirst ? 1 : 0);
         var expected = last.Balance + last.Since + change;

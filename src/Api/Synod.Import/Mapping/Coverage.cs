@@ -6,11 +6,21 @@ internal sealed class Coverage
     private readonly Dictionary<AccountId, long> _confirmed = [];
     private readonly HashSet<AccountId> _contradicted = [];
     private readonly HashSet<AccountId> _unchanged = [];
+    private readonly Dictionary<AccountId, long> _unchecked = [];
 
     public void Confirm(AccountId account, long lines) => _confirmed[account] = _confirmed.GetValueOrDefault(account) + lines;
 
-    public void ConfirmAtLeast(AccountId account, long lines) =>
+    /// <summary>Confirms an account's first lines, whose sum leads from an opening to a closing balance.</summary>
+    public void ConfirmAtLeast(AccountId account, long lines)
+    {
         _confirmed[account] = Math.Max(_confirmed.GetValueOrDefault(account), lines);
+        _unchecked.Remove(account);
+    }
+
+    /// <summary>Notes a first line whose amount no balance checks. It counts as confirmed, since it is read like the others.</summary>
+    public void NoteUnchecked(MappedRow row) => _unchecked.TryAdd(row.Account, row.Line.Number);
+
+    public bool IsUnchecked(MappedRow row) => _unchecked.TryGetValue(row.Account, out var line) && line == row.Line.Number;
 
     public void Contradict(AccountId account) => _contradicted.Add(account);
 

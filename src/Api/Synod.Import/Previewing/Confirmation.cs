@@ -41,10 +41,13 @@ internal sealed class Confirmation
     }
 
     /// <summary>The question, once all lines are taken.</summary>
-    public OpenQuestion Ask(ImportTally tally, IEnumerable<AccountTotal> totals) => new(
+    public OpenQuestion Ask(ImportTally tally, FileTotals totals) => new(
         "Nothing proves this new mapping. Is this what the file should book?"
-        + Wording.Of(cli: " Give the bank's figure with --closing-balance AMOUNT or --net-change AMOUNT, or say --yes.", form: ""),
-        [new(Yes.Name, "true", "book it as shown"), new(ControlTotals.ClosingBalance.Name, null, null)])
+        + Wording.Of(cli: $" Give the bank's figure with {FiguresFor(totals)}, or say --yes.", form: ""),
+        [
+            new(Yes.Name, "true", "book it as shown"),
+            new((totals.RefusedByLedger > 0 ? ControlTotals.NetChange : ControlTotals.ClosingBalance).Name, null, null),
+        ])
     {
         Summary =
         [
@@ -52,9 +55,12 @@ internal sealed class Confirmation
             .. tally.IgnoredByReason.Select(left => $"left out: {left.Lines.Grouped()} because {left.Reason}"),
             .. tally.Refused > 0 ? [$"refused: {tally.Refused.Grouped()}"] : Array.Empty<string>(),
             .. _map.Unrelated is [_, ..] columns ? [$"columns that are not booked: {string.Join(", ", columns)}"] : Array.Empty<string>(),
-            .. totals.Take(MaxKinds).Select(total => $"net change of {total.Account}: {total.Money(total.Change)}"),
+            .. totals.Accounts.Take(MaxKinds).Select(total => $"net change of {total.Account}: {total.Money(total.Change)}"),
         ],
     };
+
+    private static string FiguresFor(FileTotals totals) =>
+        totals.RefusedByLedger > 0 ? "--net-change AMOUNT" : "--closing-balance AMOUNT or --net-change AMOUNT";
 
     private static string Describe(AccountId account, string kind, Lines lines)
     {

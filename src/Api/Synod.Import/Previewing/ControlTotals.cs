@@ -64,6 +64,10 @@ internal sealed class ControlTotals(Choices choices, ImportLedger ledger, ILedge
         {
             var verdict = VerdictOf(map, figures.Key, [.. figures]);
             figures.Key.Verdict = verdict with { IsOfLedger = verdict.By == ClosingBalance.Name };
+
+            // Refused lines add nothing to the ledger's balance, however they are read.
+            var proving = figures.Where(one => one.Option != ClosingBalance || totals.RefusedByLedger == 0).ToArray();
+            figures.Key.IsProved = proving.Length > 0 && VerdictOf(map, figures.Key, proving).By is not null;
         }
     }
 

@@ -49,7 +49,7 @@ internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warn
         return new WarmUpLoad(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
         {
             Totals = totals,
-            Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals.Accounts),
+            Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals),
         };
     }
 

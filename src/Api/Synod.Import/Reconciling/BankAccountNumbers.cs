@@ -15,8 +15,20 @@ internal static partial class BankAccountNumbers
         map.File.Format is not ("csv" or "xlsx") && metadata.ValueOf(Key) is [_, ..] number ? number : null;
 
     /// <summary>True if two numbers may name one account. An IBAN contains the bank's code and the account's, each with zeros.</summary>
-    public static bool AreAlike(string one, string other) =>
-        one.Equals(other, StringComparison.OrdinalIgnoreCase) || IsPartOf(one, other) || IsPartOf(other, one);
+    public static bool AreAlike(string one, string other)
+    {
+        // In one layout every digit counts: 1234567/00 and 1234567/01 are two sub-accounts.
+        var own = GroupsOf(one);
+        var others = GroupsOf(other);
+        if (own.Length > 0 && own.Select(group => group.Length).SequenceEqual(others.Select(group => group.Length)))
+        {
+            return own.SequenceEqual(others);
+        }
+
+        return one.Equals(other, StringComparison.OrdinalIgnoreCase) || IsPartOf(one, other) || IsPartOf(other, one);
+    }
+
+    private static string[] GroupsOf(string number) => [.. Digits().Matches(number).Select(match => match.Value)];
 
     private static bool IsPartOf(string part, string whole)
     {
@@ -35,6 +47,9 @@ internal static partial class BankAccountNumbers
 
         return end > 0;
     }
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
 
     [GeneratedRegex("[1-9][0-9]*")]
     private static partial Regex Number();

@@ -53,7 +53,7 @@ internal static class FilePairing
     public static bool AreMostlySame(IReadOnlyList<PairedLine> lines, IReadOnlyList<PairedLine> booked)
     {
         var (own, other) = OnSharedDays(lines, booked);
-        return TakePairs(own, other, HaveOneEffect).Count > Math.Min(own.Count, other.Count);
+        return TakePairs(own, other, HaveOneEffect).Count > Math.Max(own.Count, other.Count);
     }
 
     private static (List<PairedLine> Own, List<PairedLine> Other) OnSharedDays(

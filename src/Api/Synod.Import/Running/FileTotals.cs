@@ -54,6 +54,9 @@ internal sealed class AccountTotal(AccountId account, Asset asset, NormalSide si
     /// <summary>Null if the account has no control total.</summary>
     public FigureVerdict? Verdict { get; set; }
 
+    /// <summary>True if control totals show that the mapping reads the account's lines right.</summary>
+    public bool IsProved { get; set; }
+
     /// <summary>Null if the file states no balance, or was not compared with a ledger.</summary>
     public ComparedBalance? End { get; set; }
 
@@ -105,7 +108,7 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
 
     /// <summary>True if the file's balances or a control total show, for each account, that the mapping reads its lines right.</summary>
     public bool ProvesMapping => _accounts.Count > 0 && _accounts.Values.All(
-        total => total.Verdict?.By is not null || (!LacksLines && coverage.DoubtOf(total.Account, total.Lines) is null));
+        total => total.IsProved || (!LacksLines && coverage.DoubtOf(total.Account, total.Lines) is null));
 
     public void Add(MappedRow row)
     {

@@ -54,13 +54,10 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
         }
 
         var faults = new MapFaults(map, transfers, header);
-        ILineAudit[] audits = map.File.Format is "csv" or "xlsx"
-            ?
-            [
-                faults, new UnusedColumns(map, transfers, header), new NewKinds(transfers, header),
-                new UnreadDirections(map, transfers, header),
-            ]
-            : [faults];
+        var kinds = map.File.Format is "csv" or "xlsx" ? new NewKinds(transfers, header, coverage) : null;
+        ILineAudit[] audits = kinds is null
+            ? [faults]
+            : [faults, new UnusedColumns(map, transfers, header), kinds, new UnreadDirections(map, transfers, header)];
         var lines = new Dictionary<AccountId, long>();
         while (await file.ReadAsync() is { } row)
         {
@@ -72,7 +69,7 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
         }
 
         var isProved = lines.Count > 0 && lines.All(account => coverage.DoubtOf(account.Key, account.Value) is null);
-        var findings = isProved ? [] : audits.SelectMany(audit => audit.Findings);
+        var findings = isProved ? kinds?.Unchecked ?? [] : audits.SelectMany(audit => audit.Findings);
 
         // The statements of two accounts each fit their own balances.
         return findings.Append(faults.MergedAccounts).OfType<Finding>().DistinctBy(finding => finding.Answers[0]);
