@@ -3,7 +3,7 @@ namespace Synod.Cli;
 /// <summary>Describes chains that are not a consistent cut.</summary>
 internal static class CutTexts
 {
-    private const string Manual = "See docs/operate/repair.md, \"A store from an inconsistent copy\".";
+    private const string Manual = "See docs/reference/compatibility.md, \"A store from an inconsistent copy\".";
 
     /// <summary>For a chain that may only have been read too early.</summary>
     public static string OfUnread(MissingEntries missing) =>

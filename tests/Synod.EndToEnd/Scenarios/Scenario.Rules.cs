@@ -5,7 +5,7 @@ using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
-// docs/reference/api/README.md: "Totals", "Bounds", "Posted at a date", "Chart of accounts" and "The balance at a closed month's end".
+// docs/reference/api/: "Totals", "Bounds", "Posted at a date", "Chart of accounts" and "The balance at a closed month's end".
 public partial class Scenario
 {
     private const string ChartRules = """

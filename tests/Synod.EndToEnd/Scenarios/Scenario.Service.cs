@@ -5,7 +5,7 @@ using Synod.Storage.Contract;
 
 namespace Synod.Scenarios;
 
-// docs/reference/api/README.md: "Keys", "Imports" and "Status".
+// docs/reference/api/: "Keys", "Imports" and "Status".
 public partial class Scenario
 {
     [ContractFact]

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: the answers that callers get, and their timing.</summary>
+/// <summary>Synod.Engine: the answers that callers get, and their timing.</summary>
 /// <remarks>
 /// Not here: a block in doubt whose commands are always executed again. If it was chosen after all, their ids are known by
 /// then and they get the same answers, marked as repeats.

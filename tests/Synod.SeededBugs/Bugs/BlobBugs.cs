@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Index: the index in blobs.</summary>
+/// <summary>Synod.Storage: the index in blobs.</summary>
 internal static class BlobBugs
 {
     private const string Shard = "Synod.Storage.BlobShard";

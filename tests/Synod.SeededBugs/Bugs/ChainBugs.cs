@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: the applied chain, its index and its snapshots.</summary>
+/// <summary>Synod.Engine: the applied chain, its index and its snapshots.</summary>
 /// <remarks>
 /// Not here: transactions that are in the index but not in the state (<c>EarlierTransactions</c> leaves them out). They come from a newer
 /// leader's block, so a leader that finds them is deposed before it can answer.

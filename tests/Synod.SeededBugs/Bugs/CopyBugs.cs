@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: a follower's copy of another service.</summary>
+/// <summary>Synod.Engine: a follower's copy of another service.</summary>
 internal static class CopyBugs
 {
     private const string Chain = "Synod.Engine.ReplicaChain";

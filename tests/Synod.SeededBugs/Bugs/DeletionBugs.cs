@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: the deletion of a ledger.</summary>
+/// <summary>Synod.Engine: the deletion of a ledger.</summary>
 internal static class DeletionBugs
 {
     public static IReadOnlyList<SeededBug> All { get; } =

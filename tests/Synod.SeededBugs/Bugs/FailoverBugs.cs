@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: the rule that demotes silos.</summary>
+/// <summary>Synod.Engine: the rule that demotes silos.</summary>
 internal static class FailoverBugs
 {
     private const string Rule = "Synod.Engine.FailoverRule";

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: followers, and leaders that continue from a follower's state.</summary>
+/// <summary>Synod.Engine: followers, and leaders that continue from a follower's state.</summary>
 internal static class FollowerBugs
 {
     private const string Follower = "Synod.Engine.ShardStandby";

@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: the key log.</summary>
+/// <summary>Synod.Engine: the key log.</summary>
 internal static class KeyBugs
 {
     private const string Log = "Synod.Engine.KeyLog";

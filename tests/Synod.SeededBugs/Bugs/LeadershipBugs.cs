@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: proposer ids, leader recovery, and the ownership of round 0.</summary>
+/// <summary>Synod.Engine: proposer ids, leader recovery, and the ownership of round 0.</summary>
 /// <remarks>
 /// Two changes are safe, and so not here. One is a new <c>SlotProposer</c> for every recovery: a ballot proposes only after a majority has
 /// promised it, and recovery reads a majority first, so it exceeds its earlier rounds without remembering them. The other is a deposed

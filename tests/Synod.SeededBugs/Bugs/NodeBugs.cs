@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: machines, their replicated values, and the gaps that an absent machine has in its votes.</summary>
+/// <summary>Synod.Engine: machines, their replicated values, and the gaps that an absent machine has in its votes.</summary>
 internal static class NodeBugs
 {
     private const string Text = "Synod.Engine.ReplicatedValue";

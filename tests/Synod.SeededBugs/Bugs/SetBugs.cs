@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: changes of the acceptors.</summary>
+/// <summary>Synod.Engine: changes of the acceptors.</summary>
 internal static class SetBugs
 {
     private const string Sets = "Synod.Engine.ShardAcceptors";

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: timelines and fencing.</summary>
+/// <summary>Synod.Engine: timelines and fencing.</summary>
 internal static class SetbackBugs
 {
     public static IReadOnlyList<SeededBug> All { get; } =

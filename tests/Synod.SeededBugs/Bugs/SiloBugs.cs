@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: silos that do not heal.</summary>
+/// <summary>Synod.Engine: silos that do not heal.</summary>
 internal static class SiloBugs
 {
     private const string Shards = "Synod.Engine.SiloShards";

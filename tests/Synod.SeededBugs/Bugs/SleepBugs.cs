@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: ledgers that sleep.</summary>
+/// <summary>Synod.Engine: ledgers that sleep.</summary>
 internal static class SleepBugs
 {
     private const string Proposer = "Synod.Engine.ShardProposer";

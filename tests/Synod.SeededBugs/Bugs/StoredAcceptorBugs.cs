@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: an acceptor's writes, and its answers about them.</summary>
+/// <summary>Synod.Engine: an acceptor's writes, and its answers about them.</summary>
 /// <remarks>
 /// Not here: keeping the cached state of a slot during a write. That is safe: every answer that changes something needs a conditional
 /// write, which fails with a stale cache. The other answers are rejections and repeats, and the loop never sends the same request twice.

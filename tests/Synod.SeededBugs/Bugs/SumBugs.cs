@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Runtime: sums of one instant over several shards.</summary>
+/// <summary>Synod.Engine: sums of one instant over several shards.</summary>
 internal static class SumBugs
 {
     private const string Reader = "Synod.Engine.SumAccounts";

@@ -2,7 +2,7 @@ using static Synod.SeededBugs.Checkers;
 
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Proofs and Synod.Runtime: witnesses.</summary>
+/// <summary>Synod.Proofs and Synod.Engine: witnesses.</summary>
 internal static class WitnessBugs
 {
     private const string Policy = "Synod.Proofs.WitnessPolicy";

@@ -113,7 +113,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         {
             _watched[hold.Position].WaitLonger();
             _watched[hold.Position].Trouble = $"{shard.Key} refuses its leg of '{hold.Id}', which shard {hold.Home} has posted. "
-                + $"{open.Refused[hold.Position].Detail} See docs/operate/repair.md, \"A store from an inconsistent copy\".";
+                + $"{open.Refused[hold.Position].Detail} See docs/reference/compatibility.md, \"A store from an inconsistent copy\".";
         }
     }
 
