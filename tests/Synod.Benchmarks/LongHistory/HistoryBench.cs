@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Synod.Client;
 using Synod.Ledger;
@@ -13,6 +15,9 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
 
     private static readonly ShardKey Shard = new(LedgerName.Parse("bench"), 0);
     private static readonly TimeSpan LookPeriod = TimeSpan.FromMilliseconds(50);
+
+    // A restored store admits nobody without an API key.
+    private readonly string _apiKey = RandomNumberGenerator.GetHexString(64);
 
     private readonly TransferMix _mix = new(new AccountSet(1_000, 1), Distribution.Uniform, 0, 0, 1) { IsReal = true };
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
@@ -39,8 +44,11 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
 
     private string Trust => KeptPathOf("trust");
 
+    private string FirstKey => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(_apiKey)));
+
     public async Task<HistoryRun> RunAsync()
     {
+        _http.DefaultRequestHeaders.Authorization = new("Bearer", _apiKey);
         try
         {
             await MakeBackupAsync();
@@ -207,7 +215,7 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
     // Starts a service, and waits until a path answers with 200.
     private async Task<ServerProcess> ServeAsync(int machine, string path, params string[] options)
     {
-        var server = Start(["serve", "--urls", UrlOf(machine), .. options]);
+        var server = Start(["serve", "--urls", UrlOf(machine), "--first-key", FirstKey, .. options]);
         while (!server.HasEnded)
         {
             await Pause.ForAsync(LookPeriod, stop);
@@ -230,7 +238,9 @@ internal sealed class HistoryBench(string program, int blocks, string? parent, T
 
     private ServerProcess Start(string[] arguments)
     {
-        _programs = [.. _programs, ChildProgram.Start(program, arguments, ShowProgress)];
+        var start = ServerProcess.Through([], Path.GetFullPath(program), arguments);
+        start.Environment["SYNOD_API_KEY"] = _apiKey;
+        _programs = [.. _programs, ServerProcess.Start(start, ShowProgress)];
         return _programs[^1];
     }
 

@@ -43,7 +43,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
             new(LimitPeriod.Day, new Amount(4)) { CapsIncoming = true },
             new(LimitPeriod.Week, new Amount(6)) { StartDay = 2, WarnAtPercent = 3 },
         },
-        new[] { LimitPeriod.Month },
+        new[] { LimitPeriod.Month }, new ValueList<NewestLeg>([new(Ada, 9)]),
         new PeriodChange(LimitPeriod.Week, new Timestamp(1_769_860_800_000_000)) { Extra = new Amount(5), Reset = true },
     ];
 
