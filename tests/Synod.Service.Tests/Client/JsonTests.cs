@@ -257,7 +257,7 @@ public class JsonTests
         Assert.Equal(
             """
             {"id":"t-1","transfers":[{"debit":"cash","credit":"customers:42","amount":"2500"}],"pending":null,"metadata":{},
-            "reference":"r","effectiveAt":null,"pastOverdraft":false,"formulas":null,"reserved":null}
+            "reference":"r","effectiveAt":null,"pastOverdraft":false,"formulas":null}
             """.ReplaceLineEndings(""),
             JsonSerializer.Serialize(payment, JsonSerializerOptions.Web));
     }

@@ -115,6 +115,7 @@ public sealed record SubmitTransaction(
     /// For accounts that it reads, the newest of their holds that are all known to belong to pending transactions. The ledger sets this for
     /// its shards; clients do not.
     /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ValueList<NewestLeg>? CheckedLegs { get; init; }
 
     /// <summary>The accounts whose balances its formulas and bounds read. They have to be on one shard, which decides it.</summary>
