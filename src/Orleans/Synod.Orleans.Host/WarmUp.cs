@@ -12,7 +12,7 @@ namespace Synod.Silo;
 
 /// <summary>
 /// Makes payments in a scratch cluster of one silo, so that .NET compiles a leader's code before a client waits for it
-/// (docs/internals/orleans.md, "Warm-up").
+/// (docs/internals/orleans.md, "Warm-up"). It shortens the longest wait of a payment in a rolling restart.
 /// </summary>
 /// <remarks>
 /// It has its own key, store and membership, and no logger, gauges or code of an application. It must run before the process collects
