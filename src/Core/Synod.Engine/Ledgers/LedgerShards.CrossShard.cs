@@ -22,11 +22,11 @@ public sealed partial class LedgerShards
     /// Creates a <see cref="CrossShardTransaction"/> for each command that has accounts on several shards, keyed by the command's index.
     /// </summary>
     private async ValueTask<IReadOnlyDictionary<int, CrossShardTransaction>> FindAcrossAsync(
-        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, StepSender steps, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, Validity validity, CancellationToken cancellationToken)
     {
         var found = new SortedDictionary<int, (TransactionId Id, int Home, TransferList Transfers)>();
         var refunds = new Dictionary<int, Command>();
-        var originals = await FindOriginalsAsync(commands, routes, cancellationToken);
+        var originals = new Dictionary<TransactionId, TransactionView?>();
         for (var i = 0; i < commands.Count; i++)
         {
             if (routes[i].Answer is not null || TransactionRouter.NewId(commands[i]) is not { } id)
@@ -35,7 +35,8 @@ public sealed partial class LedgerShards
             }
 
             IReadOnlyList<Transfer>? transfers = (commands[i] as SubmitTransaction)?.Transfers;
-            if (commands[i] is ReverseTransaction reverse && RefundOf(reverse, originals.GetValueOrDefault(reverse.Reverses)) is { } refund)
+            if (commands[i] is ReverseTransaction reverse
+                && await RefundAsync(shards[routes[i].Shard], reverse, originals, cancellationToken) is { } refund)
             {
                 // Fix the refund's amounts now. The coordinator shard must decide exactly the amounts that the participants prepared, even
                 // if other refunds happen in between.
@@ -57,43 +58,25 @@ public sealed partial class LedgerShards
         var known = await _across.PriorFactsAsync([.. found.Values], cancellationToken);
         return found.ToDictionary(f => f.Key, f => new CrossShardTransaction(
             _across, refunds.GetValueOrDefault(f.Key, commands[f.Key]), f.Value.Id, shards[f.Value.Home], f.Value.Transfers,
-            new PriorFacts(routes[f.Key].IsKnown, known.LastAborts[f.Value.Id], known.Assets), steps));
-    }
-
-    // Reads the transactions that the commands refund. Each is read once, since that read walks all of its refunds.
-    private async ValueTask<IReadOnlyDictionary<TransactionId, TransactionView>> FindOriginalsAsync(
-        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, CancellationToken cancellationToken)
-    {
-        if (!commands.Any(command => command is ReverseTransaction))
-        {
-            return ImmutableDictionary<TransactionId, TransactionView>.Empty;
-        }
-
-        var originals = new Dictionary<TransactionId, TransactionView>();
-        var byHome = Enumerable.Range(0, commands.Count)
-            .Where(i => routes[i].Answer is null && commands[i] is ReverseTransaction)
-            .GroupBy(i => routes[i].Shard, i => ((ReverseTransaction)commands[i]).Reverses);
-        foreach (var home in byHome)
-        {
-            foreach (var ids in home.Distinct().Chunk(FindTransactions.MaxIds))
-            {
-                var found = await shards[home.Key].AskAsync(new FindTransactions(ids), cancellationToken);
-                foreach (var view in found.Transactions)
-                {
-                    originals[view.Creation.Id] = view;
-                }
-            }
-        }
-
-        return originals;
+            new PriorFacts(routes[f.Key].IsKnown, known.LastAborts[f.Value.Id], known.Assets), validity));
     }
 
     // Computes the transfers of a refund from its original. Returns null if the original is missing or not posted, or if nothing or too
     // little is left to refund. The coordinator shard then reports the reason.
-    private static Refund? RefundOf(ReverseTransaction reverse, TransactionView? original) =>
-        original is not null && Reversal.PostedBy(original.Creation, original.Resolution) is { } posted
-            ? Refund.After(posted, original.RefundedAmounts, reverse.Amounts)
+    private static async ValueTask<Refund?> RefundAsync(
+        IShard home, ReverseTransaction reverse, Dictionary<TransactionId, TransactionView?> originals, CancellationToken cancellationToken)
+    {
+        // Each original is read once, since that read walks all of its refunds.
+        if (!originals.TryGetValue(reverse.Reverses, out var known))
+        {
+            known = await home.FindTransactionAsync(reverse.Reverses, ReadConsistency.Local, cancellationToken);
+            originals.Add(reverse.Reverses, known);
+        }
+
+        return known is not null && Reversal.PostedBy(known.Creation, known.Resolution) is { } posted
+            ? Refund.After(posted, known.RefundedAmounts, reverse.Amounts)
             : null;
+    }
 
     private async Task<CommandResult> RunAsync(CrossShardTransaction transaction, Command command)
     {
@@ -136,8 +119,7 @@ public sealed partial class LedgerShards
 
     private async Task<CommandResult?> RunAcrossAsync(IShard home, Command command, Validity validity)
     {
-        var route = new Route(home.Key.Number, IsKnown: true);
-        var across = await FindAcrossAsync([command], [route], new StepSender(validity), CancellationToken.None);
+        var across = await FindAcrossAsync([command], [new Route(home.Key.Number, IsKnown: true)], validity, CancellationToken.None);
         return across.TryGetValue(0, out var transaction) ? await RunAsync(transaction, command) : null;
     }
 

@@ -41,7 +41,6 @@ internal sealed partial class CrossShardBatch
     private async Task RunWithFactsAsync(
         int[] rows, Dictionary<TransactionId, int> lastAborts, Dictionary<AccountId, Asset> assets, Validity validity)
     {
-        var steps = new StepSender(validity);
         await Task.WhenAll(rows
             .GroupBy(row => (_rows[row].Home, IsAsked: _batch.IsKnown(_rows[row].Number) || RefusalOf(row) is not null))
             .Select(group => RunAllAsync(_ledger.Shards[group.Key.Home], [.. group], group.Key.IsAsked)));
@@ -51,7 +50,7 @@ internal sealed partial class CrossShardBatch
         async Task RunAllAsync(IShard home, int[] own, bool isAsked)
         {
             var open = isAsked ? await AnswerDecidedOrRefusedAsync(home, own, RefusalOf, validity) : own;
-            await steps.RunTogetherAsync(open, row => RunOneAsync(home, row));
+            await Task.WhenAll(open.Select(row => RunOneAsync(home, row)));
         }
 
         async Task RunOneAsync(IShard home, int row)
@@ -61,7 +60,7 @@ internal sealed partial class CrossShardBatch
             var command = TransactionOf(row);
             var before = new PriorFacts(IsKnown: false, _rows[row].Attempt > 0 ? _rows[row].Attempt - 1 : lastAborts[command.Id], assets);
             var transaction = new CrossShardTransaction(
-                _ledger, command, command.Id, home, new TransferList(command.Transfers), before, steps);
+                _ledger, command, command.Id, home, new TransferList(command.Transfers), before, validity);
             _results.TryAnswer(_rows[row].Number, new Answer(await transaction.RunAsync()));
         }
     }

@@ -57,8 +57,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// Tells a shard to post its parts of cross-shard transactions that are decided. No client waits for these commits. If they are lost,
     /// the shard later asks the coordinator shard for the outcome.
     /// </summary>
-    public static async Task<IReadOnlyList<CommandResult>> CommitAsync(IShard participant, IReadOnlyList<Command> commits) =>
-        await participant.SubmitAsync(commits, new Validity { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
+    public static async Task CommitAsync(IShard participant, IReadOnlyList<Command> commits) => await participant.SubmitAsync(
+        commits, new Validity { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
 
     /// <summary>
     /// Creates the retry state for a command that may be refused because of funds set aside for cross-shard transactions.

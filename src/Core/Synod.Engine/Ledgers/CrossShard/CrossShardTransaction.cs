@@ -18,9 +18,9 @@ namespace Synod.Engine.Ledgers;
 /// <param name="command">The client's command: a <see cref="SubmitTransaction"/> or a <see cref="ReverseTransaction"/>.</param>
 /// <param name="home">The coordinator shard, which decides the transaction.</param>
 /// <param name="before">The accounts' assets and the transaction's earlier attempts, as fetched beforehand.</param>
-/// <param name="steps">Sends the steps to the shards.</param>
+/// <param name="validity">Carries the id register's fencing number (term) under which the transaction's id was reserved.</param>
 internal sealed class CrossShardTransaction(
-    CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, StepSender steps)
+    CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, Validity validity)
 {
     private readonly bool _isPending = command is SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
 
@@ -52,7 +52,7 @@ internal sealed class CrossShardTransaction(
     public IShard Home => home;
 
     /// <summary>Carries the id register's fencing number (term) under which the transaction's id was reserved.</summary>
-    public Validity Validity => steps.Validity;
+    public Validity Validity => validity;
 
     /// <summary>Runs the transaction. Failures are returned as results too.</summary>
     public async Task<CommandResult> RunAsync()
@@ -243,7 +243,7 @@ internal sealed class CrossShardTransaction(
     {
         var isScheduledPastFreeze = command is SubmitTransaction { PastFreeze: true, Pending.PostAt: not null }
             or ReverseTransaction { PastFreeze: true, Pending.PostAt: not null };
-        if (!isScheduledPastFreeze || Validity.IsPreview || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
+        if (!isScheduledPastFreeze || validity.IsPreview || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
         {
             return null;
         }
@@ -372,7 +372,7 @@ internal sealed class CrossShardTransaction(
         Command step = shard == home
             ? Decide(new Agreement(_attempt, new ValueList<Asset>(_assets), placeholders))
             : Prepare(shard.Key.Number);
-        var preview = new ContendedCommands(ledger, shard, Validity with { IsPreview = true }, _contention);
+        var preview = new ContendedCommands(ledger, shard, validity with { IsPreview = true }, _contention);
         return (await preview.SubmitAsync([step]))[0] switch
         {
             CommandResult.Refused refused when refused.Why.Code == why.Code => (false, await RefuseAsync(refused.Why)),
@@ -481,7 +481,7 @@ internal sealed class CrossShardTransaction(
         }
         else if (!_isPending)
         {
-            await Task.WhenAll(_votes.Select(v => SubmitAsync(ledger.Shards[v.Key], Commit(v.Key, v.Value, decided))));
+            await Task.WhenAll(_votes.Select(v => CrossShardLedger.CommitAsync(ledger.Shards[v.Key], [Commit(v.Key, v.Value, decided)])));
         }
     }
 
@@ -531,5 +531,6 @@ internal sealed class CrossShardTransaction(
 
     private static EntryReference ReferenceTo(CommandResult.Done done) => new(done.Place.Index, done.Leaf);
 
-    private Task<CommandResult> SubmitAsync(IShard shard, Command step) => steps.SubmitAsync(shard, step);
+    private async Task<CommandResult> SubmitAsync(IShard shard, Command step) =>
+        (await shard.SubmitAsync([step], validity, CancellationToken.None))[0];
 }
