@@ -15,9 +15,8 @@ internal static class ChildProgram
     /// <summary>The same for the application of <c>catch-up</c>.</summary>
     public static string HostedApp => PathOf("tests/Synod.HostedApp", "Synod.HostedApp.dll");
 
-    /// <param name="read">Gets every line that it prints.</param>
-    public static ServerProcess Start(string program, IEnumerable<string> arguments, Action<string>? read = null) =>
-        ServerProcess.Start(ServerProcess.Through([], Path.GetFullPath(program), arguments), read);
+    public static ServerProcess Start(string program, IEnumerable<string> arguments) =>
+        ServerProcess.Start(ServerProcess.Through([], Path.GetFullPath(program), arguments));
 
     /// <summary>Starts a server and waits until it listens.</summary>
     public static Task<ServerProcess> StartServerAsync(string program, IEnumerable<string> arguments, CancellationToken stop) =>
