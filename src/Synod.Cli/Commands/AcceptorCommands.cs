@@ -73,7 +73,12 @@ internal sealed class AcceptorCommands
     {
         var numbers = Numbers("The numbers of the acceptors to replace.");
         var at = At("The location of each new acceptor, if it changes");
-        var command = new Command("replace", "Replace acceptors with new ones, which get new numbers.") { numbers, at, _noWait };
+        var homeLost = new Option<bool>("--home-lost")
+        {
+            Description = "Declare that the store's primary storage account is lost permanently, with its API keys. "
+                + "The account in --at takes its place.",
+        };
+        var command = new Command("replace", "Replace acceptors with new ones, which get new numbers.") { numbers, at, homeLost, _noWait };
         return WithLocation(command).Does(options, async session =>
         {
             var removed = session.Get(numbers);
@@ -84,11 +89,27 @@ internal sealed class AcceptorCommands
             }
 
             var location = Locate(session);
-            var store = places is [var place]
-                ? await location.OpenToReplaceAsync(session, removed[0], place)
+            if (session.Get(homeLost))
+            {
+                await MoveHomeAsync(session, location, removed[0], places);
+                return;
+            }
+
+            var store = places.Length == 1
+                ? await location.OpenToReplaceAsync(session, removed[0])
                 : await location.OpenAcceptorsAsync(session);
             await ChangeAsync(session, store, removed, places.Length > 0 ? places : new string?[removed.Length]);
         });
+    }
+
+    private async Task MoveHomeAsync(CommandSession session, StoreLocation location, int lost, string[] places)
+    {
+        if (location is not StoreOnTables tables || places is not [var place])
+        {
+            throw CliException.Usage("--home-lost takes one acceptor, its new account as --at, and the other accounts as --store.");
+        }
+
+        await ChangeAsync(session, await tables.MoveHomeAsync(session, lost, place), [lost], places);
     }
 
     private Command BuildAdd(CommonOptions options)

@@ -48,8 +48,8 @@ internal abstract class StoreLocation
     /// <summary>Opens the acceptors until the session ends.</summary>
     public abstract Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session);
 
-    /// <summary>Opens the acceptors to replace one of them with one at the given place.</summary>
-    public virtual Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost, string place) => OpenAcceptorsAsync(session);
+    /// <summary>Opens the acceptors to replace one of them, which may not respond.</summary>
+    public virtual Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost) => OpenAcceptorsAsync(session);
 
     /// <summary>The store's format, given the acceptors that this location has opened.</summary>
     public abstract int FormatOf(StoreAcceptors acceptors);

@@ -69,12 +69,15 @@ internal sealed class StoreOnTables(CommandSession owner, string[] connections, 
 
     public override async Task<StoreAcceptors> OpenAcceptorsAsync(CommandSession session) => (await OpenAsync(session.Cancel)).Sets;
 
-    // If the account with the store's description is lost, the new acceptor's account takes its place.
-    public override async Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost, string place)
+    public override async Task<StoreAcceptors> OpenToReplaceAsync(CommandSession session, int lost) =>
+        (await SharedTables.OpenToReplaceAsync(Backend, connections, serviceId, lost, session.Cancel)).Sets;
+
+    /// <summary>Like <see cref="OpenToReplaceAsync"/>, but a place first becomes the primary account, if that cannot be found.</summary>
+    public async Task<StoreAcceptors> MoveHomeAsync(CommandSession session, int lost, string place)
     {
         if (!await SharedTables.MoveHomeAsync(Backend, connections, place, lost, session.Cancel))
         {
-            return (await SharedTables.OpenToReplaceAsync(Backend, connections, serviceId, lost, session.Cancel)).Sets;
+            return await OpenToReplaceAsync(session, lost);
         }
 
         session.Output.Note(

@@ -166,7 +166,7 @@ internal sealed class StoreSearch
         return new TableStoreException(
             $"'{service}' holds acceptor {row.Acceptor} of store {row.StoreId}, whose first is in none of the connections.{cause} "
             + "Give the connections of all acceptors, or empty services for a new store. If the first account is lost permanently, "
-            + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION' with the others as --store.");
+            + "stop all silos, and run 'synod acceptors replace 1 --at CONNECTION --home-lost' with the others as --store.");
     }
 
     /// <summary>The service that has the row of an acceptor; null if none was found.</summary>
