@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Azure.Data.Tables;
 using Synod.Index;
 
@@ -9,6 +10,9 @@ public sealed class AzureBackend : ITableBackend
     /// <summary>The table of the votes.</summary>
     public const string VotesTable = "SynodVotes";
 
+    // By address: the accounts whose keys ToStored has removed. The command that adds an acceptor goes on using them.
+    private readonly ConcurrentDictionary<string, ITableService> _typed = [];
+
     /// <inheritdoc/>
     public StartRetries Start { get; init; } = new(onWait: null);
 
@@ -17,12 +21,27 @@ public sealed class AzureBackend : ITableBackend
     {
         try
         {
-            return new Account(TableServices.Connect(connection, new RepeatedWrites(), transport: null), Start);
+            return _typed.GetValueOrDefault(connection)
+                ?? new Account(TableServices.Connect(connection, new RepeatedWrites(), transport: null), Start);
         }
         catch (AzureTablesStoreException error)
         {
             throw new TableStoreException(error.Message, error.InnerException);
         }
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>Backups and auditors read the plan, so it gets no account key. Only an emulator on plain HTTP keeps its own.</remarks>
+    public string ToStored(string connection)
+    {
+        var account = Connect(connection);
+        if (new Uri(account.Address).Scheme != Uri.UriSchemeHttps)
+        {
+            return connection;
+        }
+
+        _typed[account.Address] = account;
+        return account.Address;
     }
 
     /// <inheritdoc/>

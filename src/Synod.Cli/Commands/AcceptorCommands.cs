@@ -150,7 +150,7 @@ internal sealed class AcceptorCommands
             if (location is StoreOnTables tables)
             {
                 var store = await tables.RenameAsync(places, session.Cancel);
-                NoteSecrets(session, places);
+                NoteSecrets(session, [.. store.Plan.All.Where(place => renamed.Contains(place.Number))]);
                 session.Output.Note("Restart one server or silo at a time with the new --store, and give it to backups and client apps.");
                 await ShowAsync(session, store);
                 return;
@@ -275,10 +275,10 @@ internal sealed class AcceptorCommands
 
     private static void NoteSecrets(CommandSession session, IReadOnlyList<AcceptorPlace> stored)
     {
-        if (stored.Any(place => place.At.Contains("AccountKey", StringComparison.OrdinalIgnoreCase)))
+        if (stored.Any(place => place.At.StartsWith("https://", StringComparison.OrdinalIgnoreCase)))
         {
             session.Output.Note(
-                "Warning: the storage account's key is now stored in the table SynodStore. Use an HTTPS URL to avoid storing a key.");
+                "The store keeps no account keys. A process without a role in the new account needs its connection string as --store.");
         }
 
         if (stored.Any(place => PostgresUrl.IsOne(place.At)))

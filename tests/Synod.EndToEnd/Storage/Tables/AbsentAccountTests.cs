@@ -115,6 +115,17 @@ public sealed class AbsentAccountTests : IDisposable
     }
 
     [Fact]
+    public async Task The_plan_gets_no_secret_of_an_account_that_is_named_or_that_stays()
+    {
+        await OpenAsync();
+        var sets = (await SharedTables.OpenToChangeAsync(Accounts, ["a", "b;secret", "c"], null, default)).Sets;
+
+        var plan = await sets.RequestChangeAsync([2, 3], [null, "c;secret"], default);
+
+        Assert.Equal(["b", "c"], plan.Incoming.Select(place => place.At));
+    }
+
+    [Fact]
     public async Task The_key_log_is_changed_and_followed_without_the_home()
     {
         var access = await OpenKeysAsync();

@@ -19,7 +19,10 @@ internal sealed class MemoryBackend(MemoryAccount[] accounts) : ITableBackend
 
     public bool IsEmulator(string connection) => IsEmulated;
 
-    public ITableService Connect(string connection) => accounts.Single(account => account.Address == connection);
+    public ITableService Connect(string connection) => accounts.Single(account => account.Address == ToStored(connection));
+
+    // A secret may follow the address, after a semicolon.
+    public string ToStored(string connection) => connection.Split(';')[0];
 
     public IIndexBlobs ConnectIndex(string connection) => throw new NotSupportedException();
 

@@ -66,8 +66,8 @@ public interface ITableBackend
     RemoteSigning ConnectVault(Uri key);
 
     /// <summary>
-    /// Converts a valid connection to the form that is saved in the store's list of acceptors (<see cref="AcceptorPlan"/>). PostgreSQL, for
-    /// example, removes the passwords.
+    /// Converts a valid connection to the form that is saved in the store's list of acceptors (<see cref="AcceptorPlan"/>). That form has
+    /// no password or account key.
     /// </summary>
     string ToStored(string connection) => connection;
 

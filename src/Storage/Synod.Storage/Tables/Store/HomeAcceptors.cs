@@ -141,7 +141,8 @@ internal sealed class HomeAcceptors : TableAcceptors
 
     // The store's list of acceptors has an empty address for the primary account, since every process already has that account's
     // connection.
-    protected override string ReadPlace(string typed) => ConnectTyped(typed).ToString() == _home.ToString() ? "" : typed;
+    protected override string ReadPlace(string typed) =>
+        ConnectTyped(typed).ToString() == _home.ToString() ? "" : _home.Backend.ToStored(typed);
 
     protected override Task CreateAsync(int number, StoreTables tables, CancellationToken cancellationToken) =>
         tables.CreateAsync(Row.With(Plan).For(number, tables), cancellationToken);
