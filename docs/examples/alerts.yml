@@ -254,7 +254,7 @@ groups:
         expr: synod_background_trouble{work="keys"} > 0
         for: 5m
         annotations:
-          summary: "Keys are not reloaded, so revoked ones still count"
+          summary: "API keys cannot be read, so they are refused"
           action: "synod status says why."
       - alert: SynodProviderIsAway
         expr: synod_background_trouble{work="tokens"} > 0

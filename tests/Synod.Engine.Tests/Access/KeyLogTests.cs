@@ -289,7 +289,7 @@ public sealed class KeyLogTests
     [InlineData(false, true, true)]
     [InlineData(false, false, false)]
     [InlineData(true, true, false)]
-    public async Task Without_the_log_only_keys_on_a_majority_end_a_minute_after_their_last_read(bool hasHome, bool hasKey, bool closes)
+    public async Task Without_the_log_only_keys_on_a_majority_end_without_a_failed_read(bool hasHome, bool hasKey, bool closes)
     {
         var (rig, access) = (new Rig(), new AccessControl(new SeededEntropy(1), Simulated.Time, isLocked: true));
         var decided = new DecidedKeys(new ReplicatedValue(ReplicatedValue.Keys, rig.Acceptors, new SeededEntropy(2), Simulated.Time));

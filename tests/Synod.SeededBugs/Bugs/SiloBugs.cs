@@ -27,7 +27,7 @@ internal static class SiloBugs
             new(Shards, "ConfirmAfterMove();", "")),
         Of(
             "cut-off-silo-keeps-its-keys", Checkers.KeysHold, "Without the key log, a silo that cannot read the keys takes revoked ones.",
-            new("Synod.Engine.AccessControl", "AreKeysOld => AreKeysOnMajority &&", "AreKeysOld => _usesLog &&")),
+            new("Synod.Engine.AccessControl", "AreKeysOld => AreKeysAging &&", "AreKeysOld => _usesLog &&")),
         Of(
             "standbys-never-end", Checkers.ShardsArePlaced, "A silo goes on following shards that have moved away, or sleep.",
             new(Shards, "key => !held.Contains(key)", "key => held.Count == 0")),

@@ -103,11 +103,11 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <inheritdoc cref="ReplicatedValue.ReadsOnly"/>
     internal bool ReadsOnly { get; init; }
 
-    // True if the keys are stored on a majority of the acceptors. Only such keys are refused after a minute without a successful reload.
-    // Keys that are stored in a single storage account stay accepted, because the ledgers keep working when that one account is lost.
-    private bool AreKeysOnMajority => _usesLog || (_store is DecidedKeys && _keys is { Keys.Count: > 0 });
+    // A read from a majority of the acceptors may hang, so those keys age from the last successful read on. A file or a row answers or
+    // fails, so its keys age only while reads fail, and survive a suspension of the process.
+    private bool AreKeysAging => _usesLog || ((_store is DecidedKeys || !_isCurrent) && _keys is { Keys.Count: > 0 });
 
-    private bool AreKeysOld => AreKeysOnMajority && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog;
+    private bool AreKeysOld => AreKeysAging && time.GetElapsedTime(Volatile.Read(ref _readAt)) > Timeouts.KeyLog;
 
     /// <summary>
     /// Loads the keys from a store, and uses that store from now on. If the keys are in the key log (a chain on the acceptors) and that
@@ -169,7 +169,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
             {
                 harm = IsClosed
                     ? "The API keys cannot be read, so this process accepts none."
-                    : "The API keys cannot be reloaded, so this process still accepts keys that were revoked elsewhere.";
+                    : "The API keys cannot be reloaded. This process accepts those that it knows for up to a minute.";
                 _trouble = $"{harm} {e.Message}";
             }
 

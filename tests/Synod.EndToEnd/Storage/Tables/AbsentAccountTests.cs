@@ -171,14 +171,21 @@ public sealed class AbsentAccountTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_in_the_home_do_not_count_as_reloaded_without_it()
+    public async Task Keys_in_the_home_are_refused_after_a_minute_without_it()
     {
         var access = await OpenKeysAsync();
-        await access.CreateAsync("shop", May, default);
+        var (key, _) = (await access.CreateAsync("shop", May, default))!.Value;
         await access.RefreshAsync(default);
         _home.Refuses = true;
 
         await Assert.ThrowsAsync<StoreException>(() => access.RefreshAsync(default));
+        Assert.True(access.Admits(key.Hash));
+        _clock.Advance(2 * Timeouts.KeyLog);
+        Assert.False(access.Admits(key.Hash));
+
+        _home.Refuses = false;
+        await access.RefreshAsync(default);
+        Assert.True(access.Admits(key.Hash));
     }
 
     [Fact]
