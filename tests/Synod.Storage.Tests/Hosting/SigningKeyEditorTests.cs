@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
+using Synod.Engine.Access;
 using Synod.Engine.Ports;
 
 namespace Synod.Hosting.Tests;
@@ -35,6 +36,27 @@ public sealed class SigningKeyEditorTests : IDisposable
         clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Null(signer.Keys.Find(old)!.Value.Signer);
         Assert.Equal([(true, true), (false, false)], editor.List().Select(key => (key.Signs, key.CanSign)));
+    }
+
+    [Fact]
+    public void A_user_keeps_the_author_ids_of_keys_that_were_forgotten_in_turn()
+    {
+        var editor = new SigningKeyEditor(Key);
+        editor.Create();
+        var authors = Enumerable.Range(0, 2).Select(_ =>
+        {
+            using var old = PemCheckpointSigner.Load(Key);
+            var author = AccessControl.AuthorOfUser(old, "ann");
+            editor.Use(editor.Add());
+            editor.Forget(old.Id);
+            return author;
+        }).ToArray();
+        using var signer = PemCheckpointSigner.Load(Key);
+        var access = new AccessControl(entropy: null, TimeProvider.System);
+
+        access.KnowAuthorsBy(signer);
+
+        Assert.Equal([AccessControl.AuthorOfUser(signer, "ann"), authors[1], authors[0]], access.AuthorsOfSubject("ann"));
     }
 
     [Fact]

@@ -7,8 +7,6 @@ namespace Synod.Engine.Access;
 /// <content>The author ids of callers without a key: the subjects of tokens, and the users of an application.</content>
 public sealed partial class AccessControl
 {
-    private const string AuthorsPurpose = "authors";
-
     private ICheckpointSigner? _signer;
     private byte[]? _secret;
 
@@ -17,7 +15,7 @@ public sealed partial class AccessControl
     {
         ArgumentNullException.ThrowIfNull(signer);
         _signer = signer;
-        _secret = signer.SecretFor(AuthorsPurpose);
+        _secret = signer.SecretFor(SigningKeys.AuthorsPurpose);
     }
 
     /// <summary>
@@ -32,12 +30,12 @@ public sealed partial class AccessControl
     public static AuthorId AuthorOfUser(ICheckpointSigner signer, string subject)
     {
         ArgumentNullException.ThrowIfNull(signer);
-        return Derive(signer.SecretFor(AuthorsPurpose), subject);
+        return Derive(signer.SecretFor(SigningKeys.AuthorsPurpose), subject);
     }
 
     /// <summary>
-    /// Returns all author ids that a subject has or had: one for each signing key whose private key this process has. The list is empty
-    /// until <see cref="KnowAuthorsBy"/> has been called.
+    /// Returns all author ids that a subject has or had: one for each signing key in the key file, also a forgotten one. The list is
+    /// empty until <see cref="KnowAuthorsBy"/> has been called.
     /// </summary>
     public IReadOnlyList<AuthorId> AuthorsOfSubject(string subject)
     {
@@ -47,7 +45,7 @@ public sealed partial class AccessControl
         }
 
         // Include the secret from this process's start. Tokens still get their ids from it, even if its signing key has been deleted since.
-        return [.. _signer.Keys.SecretsFor(AuthorsPurpose).Append(_secret).Select(secret => Derive(secret, subject)).Distinct()];
+        return [.. _signer.Keys.AuthorSecrets.Append(_secret).Select(secret => Derive(secret, subject)).Distinct()];
     }
 
     private static AuthorId Derive(byte[] secret, string subject) =>

@@ -35,21 +35,27 @@ public readonly record struct SigningKey(ReadOnlyMemory<byte> PublicKey, ICheckp
 /// <param name="others">The other keys.</param>
 public sealed class SigningKeys(ICheckpointSigner current, IReadOnlyList<SigningKey> others)
 {
+    /// <summary>The purpose of the secret from which the author ids of users and tokens are derived.</summary>
+    internal const string AuthorsPurpose = "authors";
+
     /// <summary>The signer for new checkpoints.</summary>
     public ICheckpointSigner Current => current;
 
     /// <summary>All keys, the current one first.</summary>
     public IEnumerable<SigningKey> All => others.Prepend(new SigningKey(current.PublicKey, current));
 
-    /// <summary>The encryption keys of forgotten signing keys, each from <see cref="Wrap"/>.</summary>
+    /// <summary>The secrets of forgotten signing keys, each from <see cref="Wrap"/>.</summary>
     public IReadOnlyList<string> Wrapped { get; init; } = [];
+
+    /// <summary>The secrets from which author ids are or were derived, the current one first.</summary>
+    internal IEnumerable<byte[]> AuthorSecrets => SecretsFor(AuthorsPurpose).Concat(Cipher.ForgottenAuthorSecrets);
 
     /// <summary>Encrypts under the current key, and decrypts under any.</summary>
     internal StoreCipher Cipher => field ??= new StoreCipher(this);
 
     /// <summary>
-    /// Encrypts the encryption key of one signing key under that of another. What the first has encrypted, such as the URL of a webhook,
-    /// then stays readable after its private half is deleted.
+    /// Encrypts two secrets of one signing key under another key. After its private half is deleted, what it has encrypted stays readable,
+    /// such as the URL of a webhook, and a user's id still finds the entries of that time.
     /// </summary>
     /// <param name="forgotten">The key whose private half will be deleted.</param>
     /// <param name="heir">A key that stays.</param>

@@ -23,6 +23,7 @@ internal sealed class StoreCipher
 
     // The first one encrypts.
     private readonly List<Key> _keys;
+    private readonly List<byte[]> _authorSecrets = [];
 
     public StoreCipher(SigningKeys keys)
     {
@@ -34,18 +35,22 @@ internal sealed class StoreCipher
         {
             foreach (var text in wrapped.ToArray())
             {
-                if (_keys[i].Decrypt(text, WrappingContext) is { } secret)
+                if (_keys[i].Decrypt(text, WrappingContext) is { } secrets)
                 {
-                    _keys.Add(new Key(secret));
+                    _keys.Add(new Key(secrets[..KeyBytes]));
+                    _authorSecrets.Add(secrets[KeyBytes..]);
                     wrapped.Remove(text);
                 }
             }
         }
     }
 
+    /// <summary>The secrets from which forgotten keys have derived author ids.</summary>
+    public IReadOnlyList<byte[]> ForgottenAuthorSecrets => _authorSecrets;
+
     /// <inheritdoc cref="SigningKeys.Wrap"/>
-    public static string Wrap(ICheckpointSigner forgotten, ICheckpointSigner heir) =>
-        new Key(heir.SecretFor(Purpose)).Encrypt(forgotten.SecretFor(Purpose), WrappingContext);
+    public static string Wrap(ICheckpointSigner forgotten, ICheckpointSigner heir) => new Key(heir.SecretFor(Purpose))
+        .Encrypt([.. forgotten.SecretFor(Purpose), .. forgotten.SecretFor(SigningKeys.AuthorsPurpose)], WrappingContext);
 
     /// <summary>Encrypts a text under the current key.</summary>
     /// <param name="context">Says whose value it is. Decryption needs the same context.</param>

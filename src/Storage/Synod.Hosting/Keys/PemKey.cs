@@ -12,7 +12,7 @@ public delegate ValueTask<byte[]> RemoteSigning(ReadOnlyMemory<byte> message, Ca
 /// <summary>
 /// An ECDSA P-256 key in PEM (RFC 7468). A private key is PKCS#8 (RFC 5958), labelled <c>PRIVATE KEY</c>. A public key alone is SPKI,
 /// labelled <c>PUBLIC KEY</c>; an https address in the line before it says where its private half is. A forgotten key has its
-/// wrapped encryption key in that line.
+/// wrapped secrets in that line.
 /// </summary>
 internal sealed class PemKey : ICheckpointSigner, IDisposable
 {
@@ -60,7 +60,7 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
     /// <summary>SHA-256 of the public half, in hex. It begins with the key id of signed notes.</summary>
     public string Hash => Convert.ToHexStringLower(SHA256.HashData(_publicKey));
 
-    /// <summary>The wrapped encryption key of a forgotten key (see <see cref="SigningKeys.Wrap"/>); null for none.</summary>
+    /// <summary>The wrapped secrets of a forgotten key (see <see cref="SigningKeys.Wrap"/>); null for none.</summary>
     public string? Wrapped { get; private set; }
 
     /// <summary>A new key.</summary>
@@ -152,7 +152,7 @@ internal sealed class PemKey : ICheckpointSigner, IDisposable
         : _place.AbsoluteUri + "\n" + ToPublicPem(wrapped: null);
 
     /// <summary>The key in PEM, without the means to sign.</summary>
-    /// <param name="heir">A private key of the file, which wraps this key's encryption key.</param>
+    /// <param name="heir">A private key of the file, which wraps this key's secrets.</param>
     public string ToForgottenPem(PemKey heir) => ToPublicPem(IsWhole ? SigningKeys.Wrap(this, heir) : Wrapped);
 
     /// <summary>Connects a remote key to its signer.</summary>
