@@ -65,14 +65,46 @@ public sealed class NodeStoreTests
 
     [FactIf(Has.Linux)]
     [Trait("Tier", "Thorough")]
-    public async Task With_MustExist_an_empty_node_joins_a_store_but_founds_none()
+    public async Task With_MustExist_empty_nodes_found_no_store()
+    {
+        await using var trio = new Trio();
+        using var stop = new CancellationTokenSource();
+        var starts = Enumerable.Range(1, 3).Select(n => trio.OpenAsync(trio.LocationOf(n) with { MustExist = true }, stop.Token)).ToArray();
+
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => Task.WhenAny(starts).Unwrap());
+        await stop.CancelAsync();
+        await Assert.ThrowsAsync<NodeRefusedException>(() => Task.WhenAll(starts));
+
+        Assert.Contains("--must-exist", refusal.Message, StringComparison.Ordinal);
+        Assert.All([1, 2, 3], number => Assert.Null(NodeDirectory.Describe(trio.PathOf($"{number}"))!.Store));
+    }
+
+    [FactIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    public async Task With_MustExist_a_founder_completes_a_first_start_that_the_others_have_completed()
     {
         await using var trio = new Trio();
         var careful = trio.LocationOf(3) with { MustExist = true };
-        var others = trio.StartAsync(1, 2);
-        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => trio.OpenAsync(careful, default));
-        Assert.Contains("--must-exist", refusal.Message, StringComparison.Ordinal);
-        await Task.WhenAll(others, trio.StartAsync(3));
+        await trio.WaitingAsync(trio.LocationOf(3), "does not answer");
+        var unfinished = await File.ReadAllTextAsync(trio.PathOf("3/synod.json"));
+        await trio.StartAsync(1, 2, 3);
+        await trio.StopAsync(3);
+        Directory.Delete(careful.Data, recursive: true);
+        Directory.CreateDirectory(careful.Data);
+        await File.WriteAllTextAsync(trio.PathOf("3/synod.json"), unfinished);
+
+        await using var founder = await trio.OpenAsync(careful, default);
+
+        Assert.Equal((trio[1].Id, 3, true), (founder.Id, founder.Description.Place, founder.Description.HasAcceptor));
+    }
+
+    [FactIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    public async Task With_MustExist_an_empty_node_joins_a_store()
+    {
+        await using var trio = new Trio();
+        var careful = trio.LocationOf(3) with { MustExist = true };
+        await trio.StartAsync(1, 2, 3);
         await trio.StopAsync(3);
         Directory.Delete(careful.Data, recursive: true);
 

@@ -57,7 +57,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         _dangers = [.. new[] { SigningKeyFile.Warning(directory.Opened.Key), NetworkShare.Warning(Root) }.OfType<string>()];
         _node = new ClusterNode(directory.Opened, directory, _links, new CryptographicEntropy(), TimeProvider.System)
         {
-            CreationRefusal = founder => FindCreationRefusal(location, founder),
+            CreationRefusal = (founder, exists) => FindCreationRefusal(location, founder, exists),
         };
         _format = new MajorityFormat(
             () => Acceptors.Plan.Newest, StoreFormats.First, "nodes", ReadFormatAsync,
@@ -265,10 +265,11 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
                 + "which creates the key, and copy it from there. Or create it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
-    private string? FindCreationRefusal(NodeLocation location, NodeDescription founder)
+    private string? FindCreationRefusal(NodeLocation location, NodeDescription founder, bool exists)
     {
+        // A founder whose first start was interrupted may come back with --must-exist, which the Helm chart sets once any pod is ready.
         var place = string.Join(',', location.Machines.Addresses);
-        if (location.MustExist)
+        if (location.MustExist && !exists)
         {
             return StoreOptions.Missing(place);
         }

@@ -55,10 +55,10 @@ public sealed partial class ClusterNode(
     public string? Lost => _acceptors?.LossProblem(_description.Place);
 
     /// <summary>
-    /// Gets the description with which this node would found a store, and returns why it must not, or null. A node that refuses can still
-    /// join an existing store.
+    /// Gets the description with which this node would found a store, and whether another founder has created that store already. It
+    /// returns why this node must not take part, or null. A node that refuses can still join an existing store.
     /// </summary>
-    public Func<NodeDescription, string?>? CreationRefusal { get; init; }
+    public Func<NodeDescription, bool, string?>? CreationRefusal { get; init; }
 
     private AcceptorPlan Plan => _acceptors?.Plan ?? _description.Acceptors;
 
@@ -79,8 +79,8 @@ public sealed partial class ClusterNode(
             return;
         }
 
-        var complete = await FirstStart.RunAsync(_description, peers, waiting, time, cancellationToken);
-        if (complete.HasAcceptor && CreationRefusal?.Invoke(complete) is { } refusal)
+        var (complete, exists) = await FirstStart.RunAsync(_description, peers, waiting, time, cancellationToken);
+        if (complete.HasAcceptor && CreationRefusal?.Invoke(complete, exists) is { } refusal)
         {
             throw new NodeRefusedException(refusal);
         }

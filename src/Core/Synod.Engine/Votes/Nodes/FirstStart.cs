@@ -20,9 +20,12 @@ internal static class FirstStart
     /// Polls the listed nodes until their answers show an existing store to join, or until all of them answer. Creating a store needs all
     /// nodes, because its id is computed from all their ids.
     /// </summary>
-    /// <returns>The node's completed description. The caller saves it after creating the acceptor's file.</returns>
+    /// <returns>
+    /// The node's completed description, which the caller saves after creating the acceptor's file, and whether another node has that store
+    /// already.
+    /// </returns>
     /// <exception cref="NodeRefusedException">The nodes were started with conflicting settings.</exception>
-    public static async Task<NodeDescription> RunAsync(
+    public static async Task<(NodeDescription Own, bool Exists)> RunAsync(
         NodeDescription own, INodePeers peers, Action<NodeWait> waiting, TimeProvider time, CancellationToken cancellationToken)
     {
         while (true)
@@ -32,7 +35,7 @@ internal static class FirstStart
                 cancellationToken);
             if (JoinInUse(own, [.. answers.Select(answer => answer.Value)]) is { } joined)
             {
-                return joined;
+                return (joined, true);
             }
 
             if (answers.Missing() is { Length: > 0 } missing)
@@ -41,7 +44,7 @@ internal static class FirstStart
             }
             else if (Decide(own, [.. answers.Select(answer => answer.Value!)]) is { } complete)
             {
-                return complete;
+                return (complete, answers.Any(answer => answer.Value!.Store == complete.Store));
             }
 
             await Task.Delay(NodeCalls.Pause, time, cancellationToken);
