@@ -93,7 +93,7 @@ public static class SynodClientBuilderExtensions
         _ when options.Stores.Append(options.Store ?? "").Any(IsOfPostgres) =>
             "For a store on PostgreSQL, set Databases to [NpgsqlDataSource.Create(\"Host=...\")], from the package Npgsql.",
         _ when options.Databases.Any(DatabaseGateways.IsUnverifiedByDefault) =>
-            "One of Databases is on another host and names no SSL Mode, so Npgsql would not verify the server's certificate. "
+            "One of Databases is on another host and has no SSL Mode, or Require, so Npgsql would not verify its certificate. "
             + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network.",
         _ when PlacesIn(options).Count(count => count > 0) != 1 =>
             "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways, or Databases.",

@@ -22,7 +22,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public bool ReadsClosed { get; init; }
 
     /// <summary>The application's connections to one database, which it disposes of itself.</summary>
-    /// <exception cref="TableStoreException">The database is on another host, and the source names no <c>SSL Mode</c>.</exception>
+    /// <exception cref="TableStoreException">The database is on another host, and the source would not verify it.</exception>
     public NpgsqlDataSource? DataSource
     {
         get;
@@ -30,7 +30,7 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
         // Synod cannot change the settings of a data source, so it cannot apply its own default.
         init => field = value is not null && PostgresTls.IsUnverifiedByDefault(new NpgsqlConnectionStringBuilder(value.ConnectionString))
             ? throw new TableStoreException(
-                "The data source is on another host and names no SSL Mode, so Npgsql would not verify the server's certificate. "
+                "The data source is on another host and has no SSL Mode, or Require, so Npgsql would not verify its certificate. "
                 + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network.")
             : value;
     }

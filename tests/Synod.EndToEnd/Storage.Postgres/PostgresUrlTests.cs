@@ -30,7 +30,6 @@ public class PostgresUrlTests
 
     [Theory]
     [InlineData("sslmode=verify-full", SslMode.VerifyFull)]
-    [InlineData("sslmode=require", SslMode.Require)]
     [InlineData("sslmode=require&sslrootcert=ca.pem", SslMode.VerifyCA)]
     [InlineData("sslrootcert=system", SslMode.VerifyFull)]
     public void TLS_is_as_strict_as_in_libpq(string query, SslMode mode) =>
@@ -44,13 +43,16 @@ public class PostgresUrlTests
     [InlineData("postgres://localhost.example.com/books", SslMode.VerifyFull)]
     [InlineData("postgres://127.0.0.1.example.com/books", SslMode.VerifyFull)]
     [InlineData("Server=db;Database=books", SslMode.VerifyFull)]
+    [InlineData("postgres://db/books?sslmode=require", SslMode.VerifyFull)]
+    [InlineData("Host=db;Ssl Mode=Require", SslMode.VerifyFull)]
+    [InlineData("postgres://localhost/books?sslmode=require", SslMode.Require)]
     [InlineData("postgres://db/books?sslmode=prefer", SslMode.Prefer)]
     [InlineData("postgres://db/books?sslmode=disable", SslMode.Disable)]
     [InlineData("Host=db;sslmode=disable", SslMode.Disable)]
     [InlineData("Host=db;SSL Mode=Prefer", SslMode.Prefer)]
     [InlineData("postgres://localhost:7,127.0.0.2,[::1]:7,[::1]/books", SslMode.Prefer)]
     [InlineData("Host=/run/pg, LOCALHOST, ::1, @pg", SslMode.Prefer)]
-    public void A_server_on_another_host_is_verified_unless_a_mode_is_named(string text, SslMode mode)
+    public void A_server_on_another_host_is_verified_unless_a_weaker_mode_is_named(string text, SslMode mode)
     {
         var url = PostgresUrl.Parse(text);
 

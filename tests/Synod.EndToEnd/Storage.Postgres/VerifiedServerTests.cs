@@ -18,6 +18,7 @@ public sealed class VerifiedServerTests
     [InlineData("Host=db", true)]
     [InlineData("Server=localhost,10.0.0.4:7", true)]
     [InlineData("Host=localhost.example.com", true)]
+    [InlineData("Host=db;sslmode=require", true)]
     [InlineData("Host=db;SslMode=VerifyFull", false)]
     [InlineData("Host=db;ssl mode=Prefer", false)]
     [InlineData("Host=localhost:7,127.0.0.2,[::1]:7", false)]
@@ -65,6 +66,8 @@ public sealed class VerifiedServerTests
         var trusting = $"{url}?sslrootcert={certificate}";
 
         await AssertAsync(Untrusted, Confirm(url));
+        await AssertAsync(Untrusted, Confirm(url + "?sslmode=require"));
+        await AssertAsync("already-open", Confirm(url + "?sslmode=prefer"));
         await AssertAsync(Untrusted, Confirm(trusting.Replace("@" + Name, "@other.test", StringComparison.Ordinal)));
         await AssertAsync("already-open", Confirm(trusting));
         await AssertAsync(Untrusted, Mirror(url));

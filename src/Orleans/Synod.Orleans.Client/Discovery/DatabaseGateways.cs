@@ -16,12 +16,12 @@ internal sealed class DatabaseGateways(DbDataSource database, string schema, str
     /// <summary>True for a wrong password or a missing grant, which waiting does not change.</summary>
     public static bool IsRefusal(Exception? error) => error is DbException { SqlState: "28000" or "28P01" or "42501" };
 
-    /// <summary>True if a database is on another host, and its connection string leaves TLS to Npgsql, which verifies nothing.</summary>
+    /// <summary>True if a database is on another host, with no mode of TLS or with <c>Require</c>. Npgsql verifies neither.</summary>
     public static bool IsUnverifiedByDefault(DbDataSource source)
     {
         // Npgsql writes each keyword in one spelling, whichever the app has used.
         var settings = new DbConnectionStringBuilder { ConnectionString = source.ConnectionString };
-        return !settings.ContainsKey("SSL Mode")
+        return (!settings.TryGetValue("SSL Mode", out var mode) || mode is "Require")
             && settings.TryGetValue("Host", out var hosts)
             && !((string)hosts).Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
     }

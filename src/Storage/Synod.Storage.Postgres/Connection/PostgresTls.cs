@@ -13,7 +13,8 @@ public static class PostgresTls
     {
         AuthenticationException or CryptographicException =>
             $"TLS failed: {error.Message.TrimEnd('.')}. Name the file of the server's certificate authority as sslrootcert=FILE in a URL, "
-            + "or in PGSSLROOTCERT, and connect to a host name that is in the server's certificate.",
+            + "or in PGSSLROOTCERT, and connect to a host name that is in the server's certificate. "
+            + "To accept any certificate on a network that you trust, use sslmode=prefer.",
         { InnerException: { } inner } => DescribeFailure(inner),
 
         // Npgsql has no type or code for this.
@@ -22,9 +23,13 @@ public static class PostgresTls
         _ => null,
     };
 
-    /// <summary>True if settings lead to another host, and leave TLS to Npgsql, whose default accepts any certificate or none.</summary>
+    /// <summary>
+    /// True if settings lead to another host, and Npgsql would accept any certificate although nobody has asked for that: they name no
+    /// mode, or <c>Require</c>, which providers put into the connections that they hand out.
+    /// </summary>
     internal static bool IsUnverifiedByDefault(NpgsqlConnectionStringBuilder settings) =>
-        !settings.ShouldSerialize("SSL Mode") && !(settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
+        (!settings.ShouldSerialize("SSL Mode") || settings.SslMode == SslMode.Require)
+        && !(settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
 
     // Names are not resolved: an answer of DNS must not turn the verification off.
     private static bool IsLocal(string host) =>

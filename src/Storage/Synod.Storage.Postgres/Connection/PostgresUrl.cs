@@ -64,7 +64,7 @@ public sealed partial class PostgresUrl
     public static string HidePasswords(string message) => FromPassword().Replace(message, "***");
 
     /// <summary>Reads either form. <c>PGSSLMODE</c> and <c>PGSSLROOTCERT</c> apply to a URL that lacks their parameters.</summary>
-    /// <remarks>If nothing names a mode of TLS, the server's certificate is verified, unless all hosts are loopback or sockets.</remarks>
+    /// <remarks>With no mode of TLS, or <c>require</c>, the certificate is verified, unless all hosts are loopback or sockets.</remarks>
     /// <exception cref="FormatException">It is invalid. The message quotes nothing, since any part may be a misplaced password.</exception>
     public static PostgresUrl Parse(string text)
     {
@@ -90,7 +90,8 @@ public sealed partial class PostgresUrl
         settings.TargetSessionAttributes = settings.Host.Contains(',') ? settings.TargetSessionAttributes ?? "primary" : null;
         if (PostgresTls.IsUnverifiedByDefault(settings))
         {
-            Set(settings, "SSL Mode", DefaultSslMode()?.Replace("-", "") ?? nameof(SslMode.VerifyFull));
+            var mode = settings.SslMode == SslMode.Require ? null : DefaultSslMode();
+            Set(settings, "SSL Mode", mode is null or "require" ? nameof(SslMode.VerifyFull) : mode.Replace("-", ""));
         }
 
         return new PostgresUrl(settings, schema);
