@@ -3,21 +3,11 @@
 # Fails if the resource group exists and is not this application's. The other scripts run it before they change anything.
 # main.bicep tags the group with the id in application.yaml. With --or-untagged, the application's own group may still lack that tag.
 set -eu
+# shellcheck source=infra/ask.sh
+. "$(dirname "$0")/ask.sh"
 
 group=$1
 own_name="Give this environment a name that is unique in the subscription: 'azd env new NAME'."
-
-fail() {
-  echo "check-owner.sh: $*" >&2
-  exit 1
-}
-
-# Runs az, and leaves its output in $answer. A Windows az under WSL prints carriage returns.
-ask() {
-  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --output tsv) ||
-    fail "'az $1 $2' failed, so the owner of $group is unknown. Run 'az login', and try again."
-  answer=$(printf %s "$answer" | tr -d '\r')
-}
 
 # True if this azd environment has deployed an image to the group's registry. 'azd env refresh' copies outputs, but no image.
 has_deployed_here() {

@@ -2,6 +2,8 @@
 # Saves the settings of the jobs' last deployment as SYNOD_DEPLOYED_*. jobs.bicepparam takes them for variables that are unset, since azd
 # keeps settings only on the computer that set them.
 set -eu
+# shellcheck source=infra/ask.sh
+. "$(dirname "$0")/ask.sh"
 
 sh "$(dirname "$0")/check-owner.sh" "$AZURE_RESOURCE_GROUP"
 
@@ -10,11 +12,10 @@ save_deployed() {
   deployments="[?$1 && properties.provisioningState == 'Succeeded']" query=''
   shift
   for setting in "$@"; do query="${query:+$query,}not_null(${setting#*:}.value,'')"; done
-  values=$(az deployment group list --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$AZURE_RESOURCE_GROUP" --output tsv \
-    --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]")
+  ask deployment group list --resource-group "$AZURE_RESOURCE_GROUP" \
+    --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]"
 
-  # A Windows az under WSL prints carriage returns.
-  printf '%s\n' "$values" | tr -d '\r' | for setting in "$@"; do
+  printf '%s\n' "$answer" | for setting in "$@"; do
     IFS= read -r value || value=''
     azd env set "SYNOD_DEPLOYED_${setting%:*}" "$value" --environment "$AZURE_ENV_NAME" </dev/null
   done

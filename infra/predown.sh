@@ -2,6 +2,8 @@
 # Runs before 'azd down'. azd selects the resource group by the environment's name, which another application may have too.
 # A lock stops the group's deletion, but with --purge azd has deleted the logs permanently by then.
 set -eu
+# shellcheck source=infra/ask.sh
+. "$(dirname "$0")/ask.sh"
 
 group=rg-$AZURE_ENV_NAME
 
@@ -10,12 +12,11 @@ group=rg-$AZURE_ENV_NAME
 
 sh "$(dirname "$0")/check-owner.sh" "$group" --or-untagged
 
-# A Windows az under WSL prints carriage returns.
-exists=$(az group exists --subscription "$AZURE_SUBSCRIPTION_ID" --name "$group" --output tsv)
-[ "$(printf %s "$exists" | tr -d '\r')" = true ] || exit 0
+ask group exists --name "$group"
+[ "$answer" = true ] || exit 0
 
-locks=$(az lock list --subscription "$AZURE_SUBSCRIPTION_ID" --resource-group "$group" --query "[?name=='synod-protect'].id" --output tsv)
-locks=$(printf %s "$locks" | tr -d '\r' | tr '\n' ' ')
+ask lock list --resource-group "$group" --query "[?name=='synod-protect'].id"
+locks=$(printf %s "$answer" | tr '\n' ' ')
 [ -n "$locks" ] || exit 0
 
 echo "predown.sh: $group is locked, since it holds the ledgers, their backup and the signing key. Nothing was deleted." \

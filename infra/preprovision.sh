@@ -3,6 +3,8 @@
 # give the silos other storage accounts. This hook saves the deployed settings as SYNOD_DEPLOYED_*, which main.parameters.json takes for
 # variables that are unset. It refuses another application's resource group, and settings that drop or recreate a storage account.
 set -eu
+# shellcheck source=infra/ask.sh
+. "$(dirname "$0")/ask.sh"
 
 # Each variable, with its parameter in main.bicep.
 settings='SYNOD_ACCEPTOR_ACCOUNTS:acceptorAccounts SYNOD_ACCEPTOR_NUMBERS:acceptorNumbers SYNOD_LOCKS:deletionLocks'
@@ -10,18 +12,6 @@ settings='SYNOD_ACCEPTOR_ACCOUNTS:acceptorAccounts SYNOD_ACCEPTOR_NUMBERS:accept
 share_size=SYNOD_INDEX_GIB
 read_settings="$settings $share_size:indexGib"
 group=rg-$AZURE_ENV_NAME
-
-fail() {
-  echo "preprovision.sh: $*" >&2
-  exit 1
-}
-
-# Runs az, and leaves its output in $answer. A Windows az under WSL prints carriage returns.
-ask() {
-  answer=$(az "$@" --subscription "$AZURE_SUBSCRIPTION_ID" --output tsv) ||
-    fail "'az $1 $2' failed, so the deployed settings are unknown. Run 'az login', and try again."
-  answer=$(printf %s "$answer" | tr -d '\r')
-}
 
 # read_deployment CONDITION: leaves the settings of the last such deployment in $deployed, one on each line. It is empty if there is none.
 read_deployment() {
