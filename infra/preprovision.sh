@@ -188,6 +188,9 @@ check_locks
 check_protection
 refuse_file_share
 
+# check-owner.sh must know this environment as the group's owner before it has deployed an image.
+[ "${SYNOD_CLAIM_GROUP-}" = "$group" ] || azd env set SYNOD_CLAIM_GROUP "$group" --environment "$AZURE_ENV_NAME" </dev/null
+
 # The permission is for this run. A later one on this computer must not drop accounts that were added meanwhile.
 [ -z "${SYNOD_DROP_ACCOUNTS-}" ] || azd env set SYNOD_DROP_ACCOUNTS '' --environment "$AZURE_ENV_NAME" </dev/null
 save_deployed_settings

@@ -322,13 +322,15 @@ start() {
   wait_until "silo-$1 does not start." runs_alone "$1"
 }
 
-# True if a silo has ever opened its port, which it does only once there is a store.
+# True if a silo has ever opened its port, which it does only once there is a store, or if one was deployed for an existing store. The
+# group's deployment history outlasts the apps.
 has_store() {
   for n in $present $surplus; do
     ask containerapp show --name "silo-$n" --query properties.latestReadyRevisionName
     [ -z "$answer" ] || return 0
   done
-  return 1
+  ask deployment group list --query "[?properties.parameters.mustExist.value == 'true'].name"
+  [ -n "$answer" ]
 }
 
 # A silo has no lasting disk, so it cannot tell a lost store from a first start. Only this short-lived revision may create a store.

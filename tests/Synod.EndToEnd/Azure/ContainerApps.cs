@@ -40,6 +40,7 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
         ["AZURE_CONTAINER_APPS_ENVIRONMENT_NAME"] = "cae",
         ["AZURE_CONTAINER_REGISTRY_ENDPOINT"] = "registry.test",
         ["AZURE_KEY_VAULT_NAME"] = "kv",
+        ["SYNOD_CLAIM_GROUP"] = "rg-bank",
         ["SYNOD_IDENTITY_NAME"] = "id",
         ["SYNOD_STORE"] = "https://one.test https://two.test https://three.test",
     };
@@ -108,6 +109,17 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
     {
         var (exitCode, output, error) = await TryRollAsync(image, options);
         Assert.True(exitCode == 0, output + error);
+    }
+
+    /// <summary>Deletes all apps, as in the portal. Their deployments stay in the history.</summary>
+    public async Task DeleteAppsAsync()
+    {
+        foreach (var revision in _revisions.Where(one => one.HasReplica))
+        {
+            await StopAsync(revision.Silo);
+        }
+
+        _revisions.Clear();
     }
 
     public virtual ValueTask DisposeAsync()
@@ -212,6 +224,8 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
                 return [];
             case "az deployment group show":
                 return Query(Deployments[Option("--name")], Option("--query"));
+            case "az deployment group list" when Option("--query") == "[?properties.parameters.mustExist.value == 'true'].name":
+                return Deployments.Where(one => one.Value["mustExist"] == "true").Select(one => one.Key);
             case "az deployment group list":
                 return _siloCount is null ? [] : [_siloCount];
             case "az deployment group create":

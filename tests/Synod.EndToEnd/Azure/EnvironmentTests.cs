@@ -94,6 +94,28 @@ public sealed class EnvironmentTests
         Assert.Empty(azure.Groups["rg-bank"].Accounts.Intersect(azure.Groups["rg-other"].Accounts));
     }
 
+    [FactIf(Has.Linux)]
+    public async Task A_clone_with_the_repositorys_id_gets_the_deployment_of_another_clone_only_with_a_claim()
+    {
+        await using var azure = Open();
+        var group = azure.Groups["rg-bank"] = new() { Owner = "synod" };
+        azure.Clone("id: synod", "bank");
+        await azure.RunHookAsync("preprovision.sh");
+        group.Accounts.UnionWith(Named("stsynod1"));
+        azure.Refresh();
+        await azure.RunHookAsync("predeploy.sh");
+
+        azure.Clone("id: synod", "bank");
+        azure.Refresh();
+        foreach (var script in new[] { "preprovision.sh", "predeploy.sh", "predown.sh" })
+        {
+            await AssertRefusedAsync(azure, script, "from another clone of Synod");
+        }
+
+        azure.Settings["SYNOD_CLAIM_GROUP"] = "rg-bank";
+        await azure.RunHookAsync("predeploy.sh");
+    }
+
     [TheoryIf(Has.Linux)]
     [InlineData("preprovision.sh")]
     [InlineData("predown.sh")]

@@ -8,7 +8,8 @@ public sealed class PreprovisionTests : IDisposable
 {
     private readonly Scratch _scratch = new();
 
-    private readonly Dictionary<string, string> _variables = new() { ["AZURE_SUBSCRIPTION_ID"] = "test", ["AZURE_ENV_NAME"] = "bank" };
+    private readonly Dictionary<string, string> _variables =
+        new() { ["AZURE_SUBSCRIPTION_ID"] = "test", ["AZURE_ENV_NAME"] = "bank", ["SYNOD_CLAIM_GROUP"] = "rg-bank" };
 
     // What az answers. Settings are in the order of main.parameters.json, and then the size of a share.
     private string _succeededSettings = "";

@@ -106,6 +106,8 @@ public sealed class RollScriptTests
         Assert.Equal((events, "true"), (apps.Story, apps.Deployments["silo-0"]["mustExist"]));
         await apps.RollAsync("new");
         await apps.RollAsync("new", "--together");
+        await apps.DeleteAppsAsync();
+        await apps.RollAsync("new");
 
         Assert.Equal(creators, calls.Count(line => line.Contains("mustExist=false", StringComparison.Ordinal)));
     }
