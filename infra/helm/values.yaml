@@ -26,6 +26,9 @@ secret: synod
 # A secret of the type kubernetes.io/tls. With it, the HTTP API and the port for Orleans clients accept only TLS.
 tlsSecret: ''
 
+# True to run without `tlsSecret`, for trying out or if a service mesh encrypts. API keys then reach the pods unencrypted.
+plaintext: false
+
 # Refuses features that would raise the store's format above this, so that a rollback stays possible. At least 11, or 0 for no limit.
 maxFormat: 0
 

@@ -12,6 +12,9 @@ postgres:
 # Its key "grains-url" names the database of the grains' state, which may be the same one.
 args: [--grain-storage, '@/etc/synod/postgres/grains-url']
 
+# Name a secret of the type kubernetes.io/tls, whose certificate encrypts the callers' API keys. To try it out, set plaintext: true.
+tlsSecret: ''
+
 # Name the place of the hourly backup, such as s3://shop-backups, and a secret with its credentials. To try it out, set none: true.
 backup:
   bucket: ''

@@ -1,3 +1,6 @@
+{{- if not (or .Values.tlsSecret .Values.plaintext) }}
+{{- fail "API keys would cross the network unencrypted: set tlsSecret to a TLS secret. To accept that, set plaintext=true." }}
+{{- end }}
 {{- $scheme := include "synod.scheme" . }}
 apiVersion: v1
 kind: Service

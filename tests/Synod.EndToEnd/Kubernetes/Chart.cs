@@ -17,7 +17,7 @@ internal sealed record Chart(JsonNode[] Objects)
     /// <summary>Renders it without its hooks, unless the options have <c>--no-hooks=false</c>.</summary>
     public static async Task<Chart> RenderFromAsync(string folder, params string[] options)
     {
-        const string Line = "helm template synod --no-hooks --set backup.none=true \"$@\" --namespace books "
+        const string Line = "helm template synod --no-hooks --set backup.none=true,plaintext=true \"$@\" --namespace books "
             + "| kubectl annotate --local -f - read=yes -o json";
         using var json = new MemoryStream(
             Encoding.UTF8.GetBytes(await Tool.RunAsync("bash", ["-o", "pipefail", "-c", Line, "bash", folder, .. options])));

@@ -8,6 +8,8 @@ namespace Synod.EndToEnd.Kubernetes;
 [Trait("Tier", "Thorough")]
 public sealed class ChartTests : IDisposable
 {
+    private const string Bare = "backup.none=true,plaintext=true";
+
     private const string Everything = "backup.claim=b,restore.folder=old,tlsSecret=tls,files=f,spread=preferred,storage.className=fast,"
         + "args={--rate-limit,100},env[0].name=A,env[0].value=b,nodeSelector.disk=ssd,image.pullSecrets[0].name=r,image.tag=7,"
         + "podLabels.identity=true,networkPolicy.clients[0].namespaceSelector.matchLabels.team=shop";
@@ -46,22 +48,22 @@ public sealed class ChartTests : IDisposable
         foreach (var values in new[] { "machines=3", "machines=1", "machines=3," + Everything, "machines=1," + Everything, Bucket, Silos })
         {
             await RunAsync(
-                $"helm lint --strict \"$CHART\" --set 'backup.none=true,{values}'; "
-                + $"helm template {new string('a', 45)} \"$CHART\" --set 'backup.none=true,{values}' "
+                $"helm lint --strict \"$CHART\" --set '{Bare},{values}'; "
+                + $"helm template {new string('a', 45)} \"$CHART\" --set '{Bare},{values}' "
                 + "| kubectl create -n books -f - --dry-run=server --validate=strict --warnings-as-errors");
         }
 
         // No controller runs here that could finish the job of the first start.
-        await RunAsync("helm install synod \"$CHART\" -n books --no-hooks --set backup.none=true");
+        await RunAsync($"helm install synod \"$CHART\" -n books --no-hooks --set {Bare}");
         await AssertUpgradesNeedAllPodsAsync();
-        var (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade synod \"$CHART\" -n books --set backup.none=true,machines=1"));
+        var (_, _, refusal) = await Tool.TryAsync(Line($"helm upgrade synod \"$CHART\" -n books --set {Bare},machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
 
         // Silos have no quorum to lose, but must not turn into machines with an empty store.
-        await RunAsync($"helm install silos \"$CHART\" -n books --set '{Silos},mustExist=true'");
+        await RunAsync($"helm install silos \"$CHART\" -n books --set '{Bare},{Silos},mustExist=true'");
         await RunAsync("kubectl get configmap silos-store -n books");
         await RunAsync("helm upgrade silos \"$CHART\" -n books --reuse-values --set postgres.silos=2");
-        (_, _, refusal) = await Tool.TryAsync(Line("helm upgrade silos \"$CHART\" -n books --reset-values --set backup.none=true"));
+        (_, _, refusal) = await Tool.TryAsync(Line($"helm upgrade silos \"$CHART\" -n books --reset-values --set {Bare}"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
     }
 
@@ -76,7 +78,7 @@ public sealed class ChartTests : IDisposable
         _scratch.Write("notes.yaml", """notes: {{ include "synod/templates/NOTES.txt" . | quote }}""");
         await RunAsync("cp -r \"$CHART\" chart; cp notes.yaml chart/templates");
 
-        var notes = await RunAsync($"helm template chart --set backup.none=true,{values} --show-only templates/notes.yaml");
+        var notes = await RunAsync($"helm template chart --set {Bare},{values} --show-only templates/notes.yaml");
         var chart = await Chart.RenderAsync("--set", values);
 
         Assert.Equal(limit, chart.Machines.Items("template.spec.containers").Single().Text("resources.limits.memory"));
@@ -267,6 +269,7 @@ public sealed class ChartTests : IDisposable
 
     [TheoryIf(Has.Kubernetes)]
     [InlineData("synod", "backup.none=true")]
+    [InlineData("synod --set backup.none=true,plaintext=false", "set tlsSecret")]
     [InlineData("synod --set machines=2", "machines")]
     [InlineData("synod --set replicas=3", "replicas")]
     [InlineData("synod --set restore.folder=old", "backup.claim")]
@@ -281,7 +284,7 @@ public sealed class ChartTests : IDisposable
     [InlineData("my.books --set backup.none=true", "The release's name")]
     public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)
     {
-        var (exitCode, _, error) = await Tool.TryAsync(Line($"helm template {arguments} \"$CHART\""));
+        var (exitCode, _, error) = await Tool.TryAsync(Line($"helm template --set plaintext=true {arguments} \"$CHART\""));
 
         Assert.Equal(1, exitCode);
         Assert.Contains(named, error, StringComparison.Ordinal);
