@@ -20,8 +20,13 @@ internal static class DeletionCommands
         var yes = new Option<bool>("--yes") { Description = "Do not ask for the ledger's name. Required in a script." };
         var export = Parsed.Option(
             "--export", "FILE", "Purge only if this export passes the audit and is up to date.", Parsed.Path);
-        var command = new Command("purge", "Permanently destroy a sealed ledger after its grace period.") { yes, export };
-        return Build(options, command, (session, ledger) => PurgeAsync(session, ledger, session.Get(yes), session.Get(export)));
+        var force = new Option<bool>("--force")
+        {
+            Description = "With --yes: purge without --export although scheduled transactions are open, or have posted since the seal.",
+        };
+        var command = new Command("purge", "Permanently destroy a sealed ledger after its grace period.") { yes, export, force };
+        return Build(
+            options, command, (session, ledger) => PurgeAsync(session, ledger, session.Get(yes), session.Get(export), session.Get(force)));
     }
 
     /// <summary>A ledger's deletion; null if the caller may not see it.</summary>
@@ -72,7 +77,8 @@ internal static class DeletionCommands
         });
     }
 
-    private static async Task<DeletionDetails> PurgeAsync(CommandSession session, LedgerName ledger, bool isConfirmed, string? export)
+    private static async Task<DeletionDetails> PurgeAsync(
+        CommandSession session, LedgerName ledger, bool isConfirmed, string? export, bool isForced)
     {
         var answers = isConfirmed ? null
             : session.Host.In ?? throw CliException.Usage("A purge cannot be undone. In a script, confirm it with --yes.");
@@ -81,11 +87,15 @@ internal static class DeletionCommands
         var deletion = await session.Client.ReadDeletionAsync(ledger, session.Cancel);
         if (deletion is { State: LedgerState.Sealed, At: { } sealedAt })
         {
-            await books.WarnOfScheduledAsync();
-            if (export is null)
+            string?[] found = [await books.DescribeScheduledAsync(), export is null ? await books.DescribePostedAsync(sealedAt) : null];
+            string[] losses = [.. found.OfType<string>()];
+            if (losses.Length > 0 && isConfirmed && export is null && !isForced)
             {
-                await books.WarnOfChangesAsync(sealedAt);
+                throw SealedBooks.Refusal(
+                    string.Join(". ", losses), "Export the ledger now, and pass the file with --export. To do without it, add --force.");
             }
+
+            Array.ForEach(losses, loss => session.Output.Note($"Warning: {loss}."));
         }
 
         if (answers is not null)

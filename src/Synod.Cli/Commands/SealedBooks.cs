@@ -12,34 +12,39 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
     // Covers the time between the comparison and the shards' last blocks, and a difference between the clocks.
     private static readonly TimeSpan Margin = TimeSpan.FromMinutes(10);
 
-    /// <summary>Warns of the scheduled transactions that are still open, if the caller may list them.</summary>
+    public static CliException Refusal(string why, string advice) => new(ExitCode.Refused, $"{why}. Nothing was purged. {advice}");
+
+    /// <summary>Warns of the scheduled transactions that are still open.</summary>
     public async Task WarnOfScheduledAsync()
+    {
+        if (await DescribeScheduledAsync() is { } text)
+        {
+            session.Output.Note($"Warning: {text}.");
+        }
+    }
+
+    /// <summary>Describes the scheduled transactions that are still open; null for none, or if the caller may not list them.</summary>
+    public async Task<string?> DescribeScheduledAsync()
     {
         try
         {
-            if (await ScheduledAsync() is [_, ..] due)
-            {
-                session.Output.Note(
-                    $"Warning: scheduled transactions still post in the sealed ledger '{ledger}'. Open: {Texts.Number(due.Count)}, "
-                    + $"the last due at {due.Max()}. An export lacks those that post later, and a purge drops those that are still open.");
-            }
+            return await ScheduledAsync() is [_, ..] due
+                ? $"Scheduled transactions still post in the sealed ledger '{ledger}'. Open: {Texts.Number(due.Count)}, "
+                    + $"the last due at {due.Max()}. An export lacks those that post later, and a purge drops those that are still open"
+                : null;
         }
         catch (SynodProblemException e) when (e.Status is 403 or 410)
         {
             // The key may not list transactions, or the purge has begun meanwhile.
+            return null;
         }
     }
 
-    /// <summary>Warns if the books have changed since a time.</summary>
-    public async Task WarnOfChangesAsync(Timestamp sealedAt)
-    {
-        if (await FindLastChangeAsync(await HeadsAsync(), header => header.Timestamp >= sealedAt) is { } time)
-        {
-            session.Output.Note(
-                $"Warning: the books of '{ledger}' have changed since the ledger was sealed, most recently at {time}. "
-                + "Earlier exports lack these changes.");
-        }
-    }
+    /// <summary>Describes the scheduled transactions that have posted since the seal; null for none. An expiry moves no money.</summary>
+    public async Task<string?> DescribePostedAsync(Timestamp sealedAt) =>
+        await FindLastAsync(await HeadsAsync(), header => header.Timestamp >= sealedAt, entry => entry is PendingPosted) is { } time
+            ? $"Scheduled transactions have posted since '{ledger}' was sealed, most recently at {time}. Earlier exports lack them"
+            : null;
 
     /// <summary>Audits an export of the ledger, and returns the report of each shard, by number.</summary>
     /// <exception cref="CliException">The file is damaged, or is not an export of this ledger.</exception>
@@ -76,7 +81,7 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
             throw Refusal($"'{path}' is not an export of this service's ledger '{ledger}'", "Export again.");
         }
 
-        if (await FindLastChangeAsync(heads, header => header.Height > exported[header.Shard.Number].Blocks) is { } last)
+        if (await FindLastAsync(heads, header => header.Height > exported[header.Shard.Number].Blocks, ChangesBooks) is { } last)
         {
             throw Refusal($"The books of '{ledger}' have changed since the export '{path}', most recently at {last}", "Export again.");
         }
@@ -84,8 +89,6 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
         async ValueTask<bool> ContinuesAsync(HeadDetails head, CancellationToken cancel) => exported[head.Shard] is var report
             && report.Blocks <= head.Height && (await BlockAsync(head.Shard, report.Blocks)).Header.Hash() == report.HeadHash;
     }
-
-    private static CliException Refusal(string why, string advice) => new(ExitCode.Refused, $"{why}. Nothing was purged. {advice}");
 
     private static bool ChangesBooks(Entry entry) => entry is not (TimePassed or SettingChanged or SignerChanged or AcceptorsChanged
         or ShardStateChanged or AuthorsNamed or BalanceStated or ClosedBalanceStated or DayBegun);
@@ -100,14 +103,15 @@ internal sealed class SealedBooks(CommandSession session, LedgerName ledger)
         BlockCodec.Decode(await session.Client.ReadBlockAsync(ledger, shard, height, session.Cancel));
 
     // Reads each shard backwards from its head, as long as the blocks are recent.
-    private async Task<Timestamp?> FindLastChangeAsync(IReadOnlyList<HeadDetails> heads, Func<BlockHeader, bool> isRecent)
+    private async Task<Timestamp?> FindLastAsync(
+        IReadOnlyList<HeadDetails> heads, Func<BlockHeader, bool> isRecent, Func<Entry, bool> counts)
     {
         var times = new List<Timestamp?>();
         foreach (var head in heads)
         {
             for (var at = head.Height; at > 0 && await BlockAsync(head.Shard, at) is var block && isRecent(block.Header); at--)
             {
-                if (block.Entries.Any(ChangesBooks))
+                if (block.Entries.Any(counts))
                 {
                     times.Add(block.Header.Timestamp);
                     break;

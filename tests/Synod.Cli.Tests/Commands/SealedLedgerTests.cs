@@ -58,12 +58,34 @@ public sealed class SealedLedgerTests : BackedUpBank
         await DoAsync("ledger show", words: warning);
         await DoAsync(Export);
         await DoAsync(Purge, ExitCode.Refused, "would lack it");
+        await DoAsync("ledger purge bank --yes", ExitCode.Refused, warning);
         Assert.DoesNotContain(
-            "since the ledger was sealed", (await DoAsync("ledger purge bank --yes", words: warning)).Error, StringComparison.Ordinal);
+            "was sealed", (await DoAsync("ledger purge bank --yes --force", words: warning)).Error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_posting_after_the_seal_is_named()
+    public async Task An_export_lets_a_script_purge_a_ledger_with_a_later_scheduled_transaction()
+    {
+        await ScheduleAsync("late", TimeSpan.FromDays(1));
+        await DoAsync("ledger delete bank");
+        await DoAsync("ledger purge bank --yes", ExitCode.Refused, "pass the file with --export");
+
+        await DoAsync(Export);
+        await DoAsync(Purge);
+    }
+
+    [Fact]
+    public async Task An_expiry_after_the_seal_does_not_stop_a_script()
+    {
+        await DoAsync("transfer --debit a0 --credit a1 --amount 900 --id hold --pending 1s");
+        await DoAsync("ledger delete bank");
+        await Eventually.TrueAsync(async () => !await IsPendingAsync());
+
+        await DoAsync("ledger purge bank --yes");
+    }
+
+    [Fact]
+    public async Task A_posting_after_the_seal_stops_a_script()
     {
         // A transaction that posts before the export shows nothing, so a slow machine gets a later one.
         var seconds = 1;
@@ -75,7 +97,8 @@ public sealed class SealedLedgerTests : BackedUpBank
         await Eventually.TrueAsync(async () => !await IsPendingAsync());
 
         await DoAsync(Purge, ExitCode.Refused, "have changed since the export");
-        await DoAsync("ledger purge bank --yes", words: "have changed since the ledger was sealed");
+        await DoAsync("ledger purge bank --yes", ExitCode.Refused, "have posted since 'bank' was sealed");
+        await DoAsync("ledger purge bank --yes --force", words: "have posted since 'bank' was sealed");
 
         async Task<bool> ExportsAsPendingAsync()
         {
@@ -84,9 +107,9 @@ public sealed class SealedLedgerTests : BackedUpBank
             await DoAsync(Export);
             return await IsPendingAsync();
         }
-
-        async Task<bool> IsPendingAsync() => (await DoAsync("transaction list --status pending --json")).Json.GetArrayLength() > 0;
     }
+
+    private async Task<bool> IsPendingAsync() => (await DoAsync("transaction list --status pending --json")).Json.GetArrayLength() > 0;
 
     private async Task<Timestamp> ScheduleAsync(string id, TimeSpan wait, bool mayBeLate = false)
     {
