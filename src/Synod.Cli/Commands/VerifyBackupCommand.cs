@@ -77,7 +77,7 @@ internal static class VerifyBackupCommand
     private static bool? CheckSigningKey(RestoreRun run, string? passphrase)
     {
         var isThere = File.Exists(run.KeyFile);
-        var signers = isThere ? EncryptedSigningKey.SignersOf(InputFile.ReadAllText(run.KeyFile)) : null;
+        var signers = isThere ? EncryptedSigningKey.SignersOf(InputFile.ReadAllTextLossy(run.KeyFile)) : null;
         if (signers is not null && run.NewestKeys.Except(signers).FirstOrDefault() is { } missing)
         {
             throw Unusable($"The backup's {SigningKeyFile.Name} is damaged or lacks the key {missing}. Renew it with --with-key.");

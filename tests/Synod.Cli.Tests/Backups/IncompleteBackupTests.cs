@@ -34,6 +34,8 @@ public sealed class IncompleteBackupTests : BackedUpBank
         var saved = await File.ReadAllTextAsync(SavedKey);
         await File.WriteAllTextAsync(SavedKey, saved.Remove(100, 1));
         await DoAsync(Verify, ExitCode.VerificationFailed, "is damaged");
+        await File.WriteAllBytesAsync(SavedKey, [0xff, .. Encoding.UTF8.GetBytes(saved[1..])]);
+        await DoAsync(Verify, ExitCode.VerificationFailed, "is damaged");
 
         // Version 1.4 wrote no ids.
         await File.WriteAllTextAsync(SavedKey, saved.Split("Signs-With")[0]);

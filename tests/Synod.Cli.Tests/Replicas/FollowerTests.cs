@@ -1,8 +1,11 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Synod.Engine.Ports;
+using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Server;
+using Synod.Storage.Sqlite;
 using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
@@ -18,6 +21,17 @@ public sealed class FollowerTests : IDisposable
     private string Trust => _scratch["service.keys"];
 
     public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task A_checkpoint_file_with_invalid_bytes_counts_as_damaged()
+    {
+        await using var replica = await ReplicaDirectory.OpenOrCreateAsync(Copy, TimeProvider.System);
+        await File.WriteAllBytesAsync(Path.Combine(Copy, "synod.follower", "synod-0.checkpoints"), [(byte)'s', 0xff]);
+
+        var error = await Assert.ThrowsAsync<CorruptRecordException>(async () => await replica.ReadCheckpointsAsync(ShardKey.Directory));
+
+        Assert.Contains("Delete it", error.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task A_follower_of_many_shards_needs_no_place_among_the_readers_of_its_source()

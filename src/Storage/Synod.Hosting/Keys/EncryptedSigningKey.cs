@@ -57,7 +57,7 @@ public static class EncryptedSigningKey
         try
         {
             // A restore that was refused has left the same key there.
-            var key = Decrypt(InputFile.ReadAllText(encrypted), passphrase);
+            var key = Decrypt(InputFile.ReadAllTextLossy(encrypted), passphrase);
             if (File.Exists(path) && InputFile.ReadAllTextLossy(path) != key)
             {
                 throw new KeyFileException($"'{path}' already exists.");

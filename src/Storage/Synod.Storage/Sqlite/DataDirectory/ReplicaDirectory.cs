@@ -214,7 +214,7 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
     {
         try
         {
-            return File.Exists(path) ? InputFile.ReadAllText(path) : null;
+            return File.Exists(path) ? InputFile.ReadAllTextLossy(path) : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
