@@ -13,19 +13,19 @@ internal sealed class NewerReplicas(RestoreRun backup, ICheckpointSigner? signer
     /// <summary>The probe of a command, which asks only once and has more time than a start.</summary>
     public static HttpReplicaProbe Probe { get; } = new(Timeouts.CommandFollowerProbe);
 
-    /// <summary>
-    /// A sentence about each read replica that has later blocks or may have them, and whether the backup's keys prove it.
-    /// </summary>
-    public async Task<(string Text, bool IsProved)[]> FindAsync(CancellationToken cancellationToken) =>
+    /// <summary>The read replicas that have later blocks or may have them.</summary>
+    public async Task<NewerReplica[]> FindAsync(CancellationToken cancellationToken) =>
     [
-        .. (await Task.WhenAll(backup.Followers.Select(noted => AskAsync(noted.Key, noted, cancellationToken)))).OfType<(string, bool)>(),
+        .. (await Task.WhenAll(backup.Followers.Select(noted => AskAsync(noted.Key, noted, cancellationToken)))).OfType<NewerReplica>(),
     ];
 
-    private async Task<(string, bool)?> AskAsync(string address, IEnumerable<LedgerName> ledgers, CancellationToken cancellationToken)
+    private async Task<NewerReplica?> AskAsync(string address, IEnumerable<LedgerName> ledgers, CancellationToken cancellationToken)
     {
         if ((await Probe.AskAsync(address, cancellationToken)).Role is not { } role)
         {
-            return ($"The read replica {address} does not report its newest blocks. It may have later blocks than this backup.", false);
+            return new(
+                LaterBlocks.Unknown,
+                $"The read replica {address} does not report its newest blocks. It may have later blocks than this backup.");
         }
 
         // Any reader can name an address. It gets proofs only for ledgers that this reader may read, and for the list's checkpoint.
@@ -46,12 +46,14 @@ internal sealed class NewerReplicas(RestoreRun backup, ICheckpointSigner? signer
             var newer = parts[1..].Select((note, number) => FindNewer(new ShardKey(ledger, number), parts[0], note));
             if (newer.OfType<string>().FirstOrDefault() is { } text)
             {
-                return ($"The read replica {address} has {text}", true);
+                return new(LaterBlocks.Proved, $"The read replica {address} has {text}");
             }
         }
 
         return role.NewestBlock > backup.NewestBlock
-            ? ($"The read replica {address} reports a block from {role.NewestBlock}, but this backup ends at {backup.NewestBlock}.", false)
+            ? new(
+                LaterBlocks.Reported,
+                $"The read replica {address} reports a block from {role.NewestBlock}, but this backup ends at {backup.NewestBlock}.")
             : null;
     }
 
@@ -81,4 +83,19 @@ internal sealed class NewerReplicas(RestoreRun backup, ICheckpointSigner? signer
             return null;
         }
     }
+}
+
+/// <summary>What is known of a read replica's later blocks, and a sentence that says so.</summary>
+internal sealed record NewerReplica(LaterBlocks Blocks, string Text);
+
+internal enum LaterBlocks
+{
+    /// <summary>The replica does not answer.</summary>
+    Unknown,
+
+    /// <summary>It reports one, without a checkpoint that the backup's keys verify.</summary>
+    Reported,
+
+    /// <summary>The backup's keys verify its checkpoint.</summary>
+    Proved,
 }

@@ -39,14 +39,22 @@ internal sealed class GrainStorageOptions(string place, string without)
 
     /// <summary>Checks and downloads the grain state for a restore; null if it restores none.</summary>
     public async Task<GrainRestore?> PrepareAsync(
-        CommandSession session, RestoreScope scope, RestoreSource source, TablesOption tables, bool isReplacement)
+        CommandSession session, RestoreScope scope, RestoreSource source, TablesOption tables, bool isReplacement, bool isAfterLoss)
     {
+        var commit = source.Segments?.Commit;
         if (Read(session, hasStore: session.Has(tables.Stores)) is { } connection)
         {
+            if (isReplacement && !isAfterLoss && commit is { Grains: not null, GrainOutcome: not GrainOutcome.Saved })
+            {
+                throw new CliException(
+                    ExitCode.Refused,
+                    $"The backup's last run did not save the grain storage. It has only the {commit.Grains[^1]}, so --replace needs "
+                    + "--after-loss. If the grain storage still exists, repeat the backup, or keep it and pass --without-grain-storage.");
+            }
+
             return await scope.PrepareGrainsAsync(session, source, connection, session.Get(tables.ServiceId) ?? ServiceIds.Default);
         }
 
-        var commit = source.Segments?.Commit;
         if (session.Get(Without) || commit is null or { Grains: null, GrainOutcome: null, GrainStorage: null })
         {
             return null;

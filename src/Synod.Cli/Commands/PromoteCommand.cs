@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Access;
 using Synod.Engine.Ports;
 using Synod.Engine.Replicas;
 using Synod.Hosting;
@@ -21,9 +22,11 @@ internal static class PromoteCommand
     private const string NodeAfterLoss = "A node that has lost votes must not vote again. Start it, and run 'synod acceptors replace'. "
         + "If no majority is left, stop all nodes, run 'synod backup', and then 'synod restore --replace --after-loss'.";
 
-    private const string RevokeAgain = "Warning: API keys that were revoked since this directory's last state work again. Start the "
-        + "server, and revoke them before you let clients in. 'synod key import BACKUP --accept-revocations-lost' repeats the revocations "
-        + "that a newer backup has.";
+    private const string RevocationsLost = "API keys that were revoked after this directory's last state would work again. "
+        + "Confirm with --accept-revocations-lost, and revoke them again before you start the server.";
+
+    private const string RevokeAgain = "Before you start the server, repeat later revocations with 'synod key revoke NAME --data DIR'. "
+        + "After the start, 'synod key import BACKUP --accept-revocations-lost' repeats those that a newer backup has.";
 
     public static Command Build(CommonOptions options)
     {
@@ -35,13 +38,18 @@ internal static class PromoteCommand
         {
             Description = "Declare the original signing key lost. Verifiers reject the new key until it is added to their trusted keys.",
         };
+        var accept = new Option<bool>("--accept-revocations-lost")
+        {
+            Description = "Accept that API keys which were revoked after a server's directory was copied work again. "
+                + "Required with --after-loss if that directory has keys.",
+        };
 
         // A promotion needs no format above the lowest limit, so the option is accepted without effect.
         var maxFormat = FormatOptions.MaxFormat("Do not raise the store's format above this.");
         maxFormat.Hidden = true;
         var command = new Command("promote", "Promote a read replica to replace a service that is permanently gone.")
         {
-            data, key, lost, maxFormat,
+            data, key, lost, accept, maxFormat,
         };
         var setback = new DataLossOptions();
         setback.AddTo(command);
@@ -53,7 +61,7 @@ internal static class PromoteCommand
             _ = setback.Given(session);
             if (!ReplicaDirectory.IsAt(path) && File.Exists(Path.Combine(path, "synod.json")))
             {
-                PromoteServer(session, setback, path, hasKeyOption: isLost || original is not null);
+                await PromoteServerAsync(session, setback, path, hasKeyOption: isLost || original is not null, session.Get(accept));
             }
             else if (isLost == original is not null)
             {
@@ -66,7 +74,8 @@ internal static class PromoteCommand
         });
     }
 
-    private static void PromoteServer(CommandSession session, DataLossOptions setback, string path, bool hasKeyOption)
+    private static async Task PromoteServerAsync(
+        CommandSession session, DataLossOptions setback, string path, bool hasKeyOption, bool acceptsLostRevocations)
     {
         if (hasKeyOption)
         {
@@ -74,8 +83,15 @@ internal static class PromoteCommand
         }
 
         var begun = setback.Decide(session);
+        var revivesKeys = begun is not null
+            && await AccessLock.IsSetAsync(new AccessFile(path), new CryptographicEntropy(), session.Host.Clock, session.Cancel);
         if (NodeDirectory.Describe(path) is null)
         {
+            if (revivesKeys && !acceptsLostRevocations)
+            {
+                throw CliException.Usage(RevocationsLost);
+            }
+
             var format = SqliteStoreDirectory.ReadFormat(path);
             SqliteStoreDirectory.Promote(path, begun ?? Timeline.First);
             FormatOptions.NoteRaise(session, format);
@@ -89,7 +105,7 @@ internal static class PromoteCommand
             new PromotionReport([]), CliJson.Default.PromotionReport, _ => session.Host.Out.WriteLine(
                 $"'{path}' is promoted, and now replaces the original service."));
         DataLossOptions.Announce(session, begun);
-        if (begun is not null)
+        if (revivesKeys)
         {
             session.Output.Note(RevokeAgain);
         }

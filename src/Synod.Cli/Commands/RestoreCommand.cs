@@ -16,6 +16,8 @@ internal static class RestoreCommand
     private const string PromoteInstead = "Promoting the replica loses less data: "
         + "stop it, and run 'synod promote --data DIR --after-loss' there, with --key and the newest signing key, or with --lost.";
 
+    private const string PromoteOrDeclare = "Restore a newer backup, promote that replica, or pass --after-loss.";
+
     /// <summary>
     /// <c>synod restore</c>. A store that replaces the original gets its origin and its key. Any other store is a copy: it gets an origin
     /// and a key of its own, which its first start names in the chains, and can serve beside the original.
@@ -62,7 +64,8 @@ internal static class RestoreCommand
             var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
             keys.Check(session, session.Get(replace), isDirectory: path is not null, isOnNodes: machine is not null);
             using var source = scope.Open(session, session.Get(replace), setback);
-            await using var grains = await grainStorage.PrepareAsync(session, scope, source, tables, session.Get(replace));
+            await using var grains = await grainStorage.PrepareAsync(
+                session, scope, source, tables, session.Get(replace), setback.IsAfterLoss(session));
             using var scratch = new ScratchFiles(Path.GetTempPath(), BackupAudit.RoomNeeded, session.Cancel);
             var (audit, ends) = await scope.AuditAsync(session, source, scratch, session.Get(replace), setback);
             var run = audit.Run;
@@ -112,23 +115,17 @@ internal static class RestoreCommand
     private static async Task<Timeline?> DecideAsync(
         CommandSession session, DataLossOptions setback, BackupAudit audit, OriginalKey original)
     {
-        var run = audit.Run;
-        var dangers = new List<(string, string)>();
-        if (run.Followers.Count > 0)
+        var replicas = (await AskReplicasAsync(session, audit.Run, original)).ToLookup(one => one.Blocks, one => one.Text);
+        foreach (var text in replicas[LaterBlocks.Unknown].Concat(replicas[LaterBlocks.Reported]))
         {
-            using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
-            var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)?.Signer;
-            foreach (var (text, isProved) in await new NewerReplicas(run, signer, session.Host.Clock).FindAsync(session.Cancel))
-            {
-                if (isProved)
-                {
-                    dangers.Add((text, PromoteInstead));
-                }
-                else
-                {
-                    session.Output.Note("Warning: " + text);
-                }
-            }
+            session.Output.Note("Warning: " + text);
+        }
+
+        var begun = setback.Decide(session);
+        var dangers = replicas[LaterBlocks.Proved].Select(text => (text, PromoteInstead)).ToList();
+        if (begun is null && replicas.Contains(LaterBlocks.Reported))
+        {
+            dangers.Add(("A read replica reports later blocks, which contradicts --nothing-lost.", PromoteOrDeclare));
         }
 
         // Unlike with --until, there may be no better backup to choose, so this can be forced.
@@ -141,7 +138,19 @@ internal static class RestoreCommand
         }
 
         setback.RefuseUnlessForced(session, dangers);
-        return setback.Decide(session);
+        return begun;
+    }
+
+    private static async Task<NewerReplica[]> AskReplicasAsync(CommandSession session, RestoreRun run, OriginalKey original)
+    {
+        if (run.Followers.Count == 0)
+        {
+            return [];
+        }
+
+        using var keys = PemCheckpointSigner.Load(original.Path, KeyVaultKeys.Connect);
+        var signer = keys.Keys.Find(run.Signers[ShardKey.Directory].Newest!.Key)?.Signer;
+        return await new NewerReplicas(run, signer, session.Host.Clock).FindAsync(session.Cancel);
     }
 
     private static NodeLocation? MachineOf(

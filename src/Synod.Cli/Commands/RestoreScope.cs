@@ -95,7 +95,7 @@ internal sealed class RestoreScope
 
         var audit = await BackupAudit.RunAsync(session.Output, source, session.Get(_cut), [], scratch);
         audit.RequireValid();
-        if (setback.Given(session) == "--nothing-lost" && source.Folder.Shards.Any(source.Folder.IsEnded))
+        if (isReplacement && !setback.IsAfterLoss(session) && source.Folder.Shards.Any(source.Folder.IsEnded))
         {
             throw new CliException(ExitCode.Refused, "The cut drops blocks, so --replace needs --after-loss.");
         }

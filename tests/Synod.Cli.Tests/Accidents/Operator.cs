@@ -51,7 +51,9 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
         }
         else if (Promotion().Match(output) is { Success: true } promotion)
         {
-            var note = (await Books.RunAsync(site.Url, CliRun.Split(promotion.Groups["line"].Value))).Error;
+            var line = CliRun.Split(promotion.Groups["line"].Value);
+            Assert.Contains("--accept-revocations-lost", (await Books.TryRunAsync(site.Url, line)).Error, StringComparison.Ordinal);
+            var note = (await Books.RunAsync(site.Url, [.. line, "--accept-revocations-lost"])).Error;
             Assert.Contains("synod key import BACKUP", note, StringComparison.Ordinal);
             await ResumeAsync();
         }

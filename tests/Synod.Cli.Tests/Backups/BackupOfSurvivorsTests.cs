@@ -188,9 +188,11 @@ public sealed class BackupOfSurvivorsTests : IDisposable
 
         var copy = _directory["copy"];
         var refused = await CliRun.Of(["restore", Folder, "--data", copy]);
-        var untrue = await CliRun.Of(
-            ["restore", Folder, "--data", copy, "--cut", "--replace", "--nothing-lost", "--key", _directory["data/signing.key"]]);
-        Assert.Contains("The cut drops blocks", untrue.Error, StringComparison.Ordinal);
+        string[] replace = ["restore", Folder, "--data", copy, "--cut", "--replace", "--key", _directory["data/signing.key"]];
+        Assert.Contains("The cut drops blocks", (await CliRun.Of([.. replace, "--nothing-lost"])).Error, StringComparison.Ordinal);
+        using var person = new StringReader("no");
+        var terminal = new CliHost { Out = TextWriter.Null, Error = TextWriter.Null, In = person };
+        Assert.Equal(ExitCode.Refused, (ExitCode)await SynodCli.RunAsync(replace, terminal));
         var restored = await CliRun.Of(["restore", Folder, "--data", copy, "--cut"]);
 
         Assert.Equal(ExitCode.VerificationFailed, refused.Code);

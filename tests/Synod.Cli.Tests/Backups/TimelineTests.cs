@@ -241,6 +241,26 @@ public sealed class TimelineTests : IDisposable
     }
 
     [Fact]
+    public async Task A_directory_with_keys_begins_a_timeline_only_with_consent_and_then_cannot_change_the_old_backup()
+    {
+        var promote = $"promote --data {_scratch.Data} --after-loss";
+        var backUp = $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere";
+        await (await ServeAsync("data")).DisposeAsync();
+        await RunAsync("", $"key create fired --may administer --data {_scratch.Data}");
+        await RunAsync("", backUp);
+        await RunAsync("", $"promote --data {_scratch.Data} --nothing-lost");
+        var before = await File.ReadAllTextAsync(_scratch["data/synod.json"]);
+
+        await AssertRefusedAsync(promote, "Confirm with --accept-revocations-lost");
+        Assert.Equal(before, await File.ReadAllTextAsync(_scratch["data/synod.json"]));
+
+        await RunAsync("", promote + " --accept-revocations-lost");
+        await RunAsync("", $"key revoke fired --data {_scratch.Data}");
+        await (await ServeAsync("data")).DisposeAsync();
+        await AssertRefusedAsync(backUp, "another origin or timeline", ExitCode.Refused);
+    }
+
+    [Fact]
     [Trait("Tier", "Thorough")]
     public async Task The_receipt_of_an_earlier_timelines_entry_outlasts_the_next_setback()
     {

@@ -37,7 +37,12 @@ public sealed class FencingTests : IDisposable
 
         await AssertRefusedAsync(Restore + " --after-loss", $"The read replica {_follower} has block 4 of bank/0", ExitCode.Refused);
 
+        // Without the key, the replica proves nothing.
+        var keyless = $"restore {_scratch["backup"]} --replace --data {_scratch["again"]} --lost";
+        await AssertRefusedAsync(keyless + " --nothing-lost", "contradicts --nothing-lost", ExitCode.Refused);
+
         Assert.False(Directory.Exists(_scratch["again"]));
+        Assert.Contains("reports a block from", (await RunAsync("", keyless + " --after-loss")).Error, StringComparison.Ordinal);
     }
 
     [Fact]

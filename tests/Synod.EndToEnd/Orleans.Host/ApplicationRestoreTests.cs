@@ -115,6 +115,16 @@ public sealed class ApplicationRestoreTests : IDisposable
         await server.SqlAsync("alter schema synod_grains rename to moved");
         var moved = await RunAsync(ExitCode.Ok, [.. BackupOf(server), "--grain-storage", server.Connection + "?schema=moved"]);
         Assert.Contains("but the store has recorded", moved.Error);
+
+        // The backup now has a copy, but not from its last run.
+        await RunAsync(ExitCode.Unavailable, [.. BackupOf(server), "--grain-storage", foreign]);
+        string[] restore =
+        [
+            "restore", Backup, "--store", server.Connection + "?schema=again", "--key", SigningKey, "--replace",
+            "--grain-storage", server.Connection + "?schema=again_grains",
+        ];
+        Assert.Contains("did not save the grain storage", (await RunAsync(ExitCode.Refused, [.. restore, "--nothing-lost"])).Error);
+        await RunAsync(ExitCode.Ok, [.. restore, "--after-loss"]);
     }
 
     [TheoryIf(Has.Azurite | Has.Postgres)]

@@ -21,7 +21,7 @@ public class Server : Setting
         if (IsSetBack)
         {
             await (await SynodServer.StartAsync(new ServerOptions(Scratch.Data, AnyPort), TextWriter.Null, default)).DisposeAsync();
-            await TypeAsync("promote", "--data", Scratch.Data, "--after-loss");
+            await TypeAsync("promote", "--data", Scratch.Data, "--after-loss", "--accept-revocations-lost");
         }
 
         Url = await ServeAsync(new ServerOptions(Scratch.Data, AnyPort));
