@@ -1,6 +1,6 @@
 // @ts-check
-// Sends the requests that a user has confirmed. They stay in the tab's storage until the answer is definite, so that after a lost answer
-// or a reload the same requests are repeated, with the same ids. Nothing is drawn here.
+// Sends the requests that a user has confirmed. They stay in the browser's storage until the answer is definite, so that after a lost
+// answer the same requests are repeated, with the same ids. Nothing is drawn here.
 
 import { Problem, send, server } from './api.js';
 
@@ -9,36 +9,63 @@ const MARKS_AT_ONCE = 24;
 
 /** @typedef {{sent: number, refusals: (Partial<Api.Problem> & {paths?: string[]})[]}} Progress */
 
-let [deedKey, progressKey] = ['', ''];
+let prefix = '';
 
 /** @param {Api.Caller} caller A deed is offered again only to the caller who confirmed it. */
 export function useCaller({ kind, name }) {
-  [deedKey, progressKey] = ['deed', 'progress'].map(part => `synod-${part} ${server} ${kind} ${name}`);
-}
-
-/** @returns {Deed | null} The deed that has no definite answer yet. */
-export const unanswered = () => JSON.parse(sessionStorage.getItem(deedKey) ?? 'null');
-
-/** @param {Deed} deed */
-export function keep(deed) {
-  try {
-    sessionStorage.setItem(progressKey, JSON.stringify({ sent: 0, refusals: [] }));
-    sessionStorage.setItem(deedKey, JSON.stringify(deed));
-  } catch (cause) {
-    throw new Error('These changes are too large for the browser’s storage, so none was sent. Use the CLI.', { cause });
-  }
+  prefix = `synod-deed ${JSON.stringify([server, kind, name])}`;
 }
 
 /**
- * Sends the remaining requests of the kept deed. It rejects, and the deed stays, if the outcome is not known.
+ * A payment outlasts its tab, since a new dialog would give it a new id, and move the money again. Other deeds are safe to confirm anew,
+ * and may have a secret, such as a webhook's URL.
  * @param {Deed} deed
+ */
+const storageOf = deed => deed.expected ? localStorage : sessionStorage;
+
+/** @param {KeptDeed} deed */
+const progressKeyOf = ({ key }) => `progress of ${key}`;
+
+/** @returns {KeptDeed | null} A deed of this or another tab that has no definite answer yet. */
+export function unanswered() {
+  const [text] = [sessionStorage, localStorage]
+    .flatMap(storage => Object.keys(storage).filter(key => key.startsWith(prefix)).sort().map(key => storage.getItem(key)));
+  return JSON.parse(text ?? 'null');
+}
+
+/** @param {KeptDeed} deed False once any tab has got its answer, or has given it up. */
+export const isKept = deed => storageOf(deed).getItem(deed.key) !== null;
+
+/**
+ * @param {Deed} deed
+ * @returns {KeptDeed}
+ */
+export function keep(deed) {
+  const confirmedAt = new Date().toISOString();
+  const kept = { ...deed, confirmedAt, key: `${prefix} ${confirmedAt}` };
+  try {
+    storageOf(kept).setItem(kept.key, JSON.stringify(kept));
+  } catch (cause) {
+    throw new Error('These changes are too large for the browser’s storage, so none was sent. Use the CLI.', { cause });
+  }
+
+  return kept;
+}
+
+/** @param {KeptDeed} deed */
+export const forget = deed => [deed.key, progressKeyOf(deed)].forEach(key => storageOf(deed).removeItem(key));
+
+/**
+ * Sends the remaining requests of a deed. It rejects, and the deed stays, if the outcome is not known.
+ * @param {KeptDeed} deed
  * @param {boolean} isRepeat
  * @param {(sent: number) => void} report
  * @returns {Promise<Progress & {secret?: string}>}
  */
-export async function carryOut({ writes, goesOn }, isRepeat, report) {
+export async function carryOut(deed, isRepeat, report) {
+  const { writes, goesOn } = deed;
   /** @type {Progress} */
-  const progress = JSON.parse(sessionStorage.getItem(progressKey) ?? '');
+  const progress = JSON.parse(storageOf(deed).getItem(progressKeyOf(deed)) ?? 'null') ?? { sent: 0, refusals: [] };
   let secret;
   while (progress.sent < writes.length && (goesOn || progress.refusals.length === 0)) {
     report(progress.sent);
@@ -46,10 +73,12 @@ export async function carryOut({ writes, goesOn }, isRepeat, report) {
     progress.sent += answers.length;
     progress.refusals.push(...answers.flatMap(answer => answer.refusals));
     secret = answers[0].secret;
-    sessionStorage.setItem(progressKey, JSON.stringify(progress));
+    if (isKept(deed)) {
+      storageOf(deed).setItem(progressKeyOf(deed), JSON.stringify(progress));
+    }
   }
 
-  [deedKey, progressKey].forEach(key => sessionStorage.removeItem(key));
+  forget(deed);
   return { ...progress, secret };
 }
 

@@ -2,9 +2,9 @@
 // The one dialog of all actions: a form, its review, and a button that names the deed.
 
 import { currentAddress } from './address.js';
-import { carryOut, keep, unanswered } from './deed.js';
+import { carryOut, forget, isKept, keep, unanswered } from './deed.js';
 import { button, failure, form, h, put } from './dom.js';
-import { count } from './format.js';
+import { count, time } from './format.js';
 import { detailOf } from './refusals.js';
 import { table } from './table.js';
 
@@ -135,8 +135,7 @@ function confirming(deed, open, origin) {
     }
 
     if (isCurrent) {
-      keep(deed);
-      await run(deed, open, false, origin);
+      await run(keep(deed), open, false, origin);
     } else {
       await open(currentAddress());
       origin?.reviewAgain();
@@ -145,7 +144,7 @@ function confirming(deed, open, origin) {
 }
 
 /**
- * @param {Deed} deed
+ * @param {KeptDeed} deed
  * @param {Page['open']} open
  * @param {boolean} isRepeat
  * @param {Origin} [origin]
@@ -191,16 +190,35 @@ async function run(deed, open, isRepeat, origin) {
 }
 
 /**
- * @param {Deed} deed
+ * @param {KeptDeed} deed
  * @param {Page['open']} open
  * @param {Error} [why]
  */
 function offerRepeat(deed, open, why) {
+  // Another tab may have got a refusal, and told the user that nothing was changed.
+  const repeat = () => isKept(deed) ? run(deed, open, true) : open(currentAddress());
   step(deed.title,
     h('div.note.warning', { role: 'alert' }, h('strong', 'The outcome is not known'),
-      h('p', 'You confirmed ', h('b', deed.label), '. ', why?.message)),
-    h('p', '‘Check again’ retries the same request. This is safe: the request takes effect at most once.'),
-    buttons(button('Check again', () => run(deed, open, true), 'button.primary')));
+      h('p', 'You confirmed ', h('b', deed.label), ' on ', time(deed.confirmedAt), '. ', why?.message)),
+    h('p', '‘Check again’ retries the same request. It takes effect now, unless it has done so already.'),
+    buttons(button('Check again', repeat, 'button.primary'), button('Give up', () => offerGivingUp(deed, open))));
+}
+
+/**
+ * The way out if a colleague has done the work meanwhile, or if the caller has lost the permission for it.
+ * @param {KeptDeed} deed
+ * @param {Page['open']} open
+ */
+function offerGivingUp(deed, open) {
+  function giveUp() {
+    forget(deed);
+    return open(currentAddress());
+  }
+
+  step(deed.title,
+    h('div.note.warning', { role: 'alert' }, h('strong', 'The request may have taken effect, wholly or in part'),
+      h('p', 'Giving up undoes nothing. Check the ledger before you confirm ', h('b', deed.label), ' again.')),
+    buttons(button('Give up the request', giveUp, 'button.primary.grave'), button('Back', () => offerRepeat(deed, open))));
 }
 
 /**

@@ -123,7 +123,7 @@ interface Deed {
   writes: Write[];
   /** The page that opens afterwards. */
   to: string;
-  /** The transactions that this page compares with their receipts. */
+  /** The transactions that this page compares with their receipts. A deed that has them outlasts its tab. */
   expected?: Expected[];
   /** The message if a later request is refused. */
   inPart?: string;
@@ -133,6 +133,12 @@ interface Deed {
   hasSecret?: boolean;
   /** True for a red button. */
   isGrave?: boolean;
+}
+
+/** A deed in the browser's storage. */
+interface KeptDeed extends Deed {
+  key: string;
+  confirmedAt: string;
 }
 
 /** A request that can be repeated without harm. */

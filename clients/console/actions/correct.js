@@ -65,6 +65,12 @@ export async function correct(ledger, original, id) {
 
 /** @type {(ledger: string, correction: Correction) => Promise<Review>} */
 async function reviewCorrection(ledger, correction) {
+  // After a refused second step, only the replacement is missing. It may have the original's transfers.
+  const { reversals } = await readTransaction(ledger, correction.original.id);
+  if (reversals.includes(`${correction.made.id}/reversal`)) {
+    return replacing(ledger, correction);
+  }
+
   const excess = excessOf(correction.old, correction.made.moves);
   if (excess?.every(one => one.amount === '0')) {
     throw new InputError('Nothing has changed. Edit an amount or an account, or cancel.');
@@ -141,7 +147,7 @@ async function replacing(ledger, correction) {
   return {
     ...described(ledger, correction, undone, atomic !== null, [note, summary(made), await balances(ledger, toMove, results)]),
     writes: atomic ? [batch(ledger, items)] : items.map(item => batch(ledger, [item])),
-    inPart: `${original.id} was reversed, but its replacement was refused. Go back, and post the replacement again.`,
+    inPart: `${original.id} was reversed, but its replacement was refused. Go back and post it again, or book it as a new transaction.`,
   };
 }
 

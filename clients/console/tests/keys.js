@@ -25,6 +25,31 @@ promise('the next user of a tab does not see the bank file of the one before', a
   assert.doesNotMatch(text, /november|4,584/);
 });
 
+promise('a request without an answer is offered only to its own caller, and a webhook’s URL stays in its tab', async ({ visit }) => {
+  const shop = await newShop('lost-by-one', {}, locked);
+  const page = await visit(locked, { key: await newKey('carla', 'lost-by-one/write') });
+  const user = plain(page);
+  await read(page, `${shop.at}/transactions/preorder`);
+  await user.press('Void');
+  await page.route('**/batches', route => route.abort(), { times: 1 });
+  has(await user.confirm('Release 60.00 EUR'), 'The outcome is not known');
+  await page.keyboard.press('Escape');
+  await user.press('Sign out');
+  await user.fill('Key or token', keys.admin);
+  assert.doesNotMatch(await user.press('Continue'), /not known/);
+
+  await user.follow('Webhooks');
+  await user.press('New webhook');
+  await user.fill('Name', 'orders');
+  await user.fill('URL', `${locked.url}/private-token`);
+  await user.press('Review');
+  await page.route('**/webhooks/orders', route => route.abort(), { times: 1 });
+  has(await user.confirm('Create the webhook orders'), 'The outcome is not known');
+  const stored = await page.evaluate(() => JSON.stringify(localStorage));
+  has(stored, 'Release 60.00 EUR');
+  assert.doesNotMatch(stored, /private-token/);
+});
+
 promise('a tab whose key is revoked shows the sign-in by itself, and names no header', async ({ visit }) => {
   const page = await visit(locked, { key: await newKey('leaver', 'read') });
   has(await read(page, '/ledgers/demo/accounts'), 'income:fees');

@@ -77,7 +77,7 @@ export function unlucky(page, front) {
       assert.ok(reloads < 10, `Each check sends another request: ${sent}`);
       await page.reload();
       await settled(page);
-      assert.deepEqual(await page.getByRole('dialog').getByRole('button').allInnerTexts(), ['Check again']);
+      assert.deepEqual(await page.getByRole('dialog').getByRole('button').allInnerTexts(), ['Check again', 'Give up']);
       await user.press('Check again');
     }
 
