@@ -1,3 +1,5 @@
+using Synod.Orleans;
+
 namespace Synod.Silo;
 
 /// <summary>The program that runs a silo, and its additions.</summary>

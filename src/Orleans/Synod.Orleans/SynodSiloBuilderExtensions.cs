@@ -16,9 +16,10 @@ public static partial class SynodSiloBuilderExtensions
     /// <summary>Adds the ledger's grains to a silo, whose own grains then call <see cref="ILedgerGrain"/>.</summary>
     /// <remarks>
     /// The store opens when the host starts. The start fails if an option is wrong, if the store cannot be used, or with a
-    /// <see cref="SiloRefusedException"/> if an active silo has another store or an incompatible version. The ledger takes its time from
-    /// the silo's <see cref="TimeProvider"/>. A second call only adds its options. While a build runs the application for its OpenAPI
-    /// document, the silo does not start.
+    /// <see cref="SiloRefusedException"/> if an active silo has another store or an incompatible version. Outside Development, a silo whose
+    /// gateway other machines can reach also needs <see cref="CheckSynodCallers"/>, unless you turn
+    /// <see cref="SynodHostOptions.RequireApiKeyForGrains"/> off. The ledger takes its time from the silo's <see cref="TimeProvider"/>. A
+    /// second call only adds its options. While a build runs the application for its OpenAPI document, the silo does not start.
     /// </remarks>
     /// <param name="configure">Says where the votes are; null for the directory <c>./data</c>.</param>
     public static ISiloBuilder AddSynodLedger(this ISiloBuilder silo, Action<SynodSiloOptions>? configure = null)
@@ -42,6 +43,7 @@ public static partial class SynodSiloBuilderExtensions
         else
         {
             silo.Services.AddSingleton<HostedStore>().AddHostedService<KeyRefresh>().AddHostedService<UpgradeWatch>();
+            silo.Services.AddSingleton<IConfigurationValidator, CallerDecisionRequirement>();
         }
 
         return AddOver(silo, services =>

@@ -1,5 +1,8 @@
+using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Configuration;
 using Synod.Client;
 using Synod.Grains;
 
@@ -32,6 +35,45 @@ public sealed class OwnSiloCallerTests : IDisposable
         }
 
         await app.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("nothing", true)]
+    [InlineData("listening on all addresses", true)]
+    [InlineData("loopback", false)]
+    [InlineData("no gateway", false)]
+    [InlineData("development", false)]
+    [InlineData("no grains", false)]
+    [InlineData("check", false)]
+    [InlineData("no check", false)]
+    public async Task A_silo_whose_gateway_other_machines_reach_must_decide_who_may_call(string choice, bool isRefused)
+    {
+        var environment = choice == "development" ? Environments.Development : Environments.Production;
+        var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = environment });
+        builder.UseOrleans(silo =>
+        {
+            silo.UseLocalhostClustering().AddSynodLedger(ledger => ledger.Data = _scratch.Data).Configure<EndpointOptions>(endpoints =>
+            {
+                var isLoopback = choice is "loopback" or "listening on all addresses";
+                endpoints.AdvertisedIPAddress = isLoopback ? IPAddress.Loopback : IPAddress.Parse("203.0.113.7");
+                endpoints.GatewayListeningEndpoint = choice == "listening on all addresses" ? new(IPAddress.Any, 30_000) : null;
+                endpoints.GatewayPort = choice == "no gateway" ? 0 : 30_000;
+            });
+            _ = choice switch
+            {
+                "no grains" => silo.Configure<GrainTypeOptions>(types => types.Classes.RemoveWhere(GrainClasses.IsForeign)),
+                "check" => silo.CheckSynodCallers(),
+                "no check" => silo.Configure<SynodHostOptions>(host => host.RequireApiKeyForGrains = false),
+                _ => silo,
+            };
+        });
+
+        // The silo is never started, so it opens no port.
+        await using var host = (IAsyncDisposable)builder.Build();
+        var requirement = ((IHost)host).Services.GetServices<IConfigurationValidator>().OfType<CallerDecisionRequirement>().Single();
+        var refusal = Record.Exception(requirement.ValidateConfiguration);
+
+        Assert.Equal(isRefused ? typeof(OrleansConfigurationException) : null, refusal?.GetType());
     }
 
     [Fact]

@@ -1,6 +1,6 @@
 namespace Synod.Grains;
 
-/// <summary>Says how a silo treats the callers of the application's grains. By default they are the application's own business.</summary>
+/// <summary>Says how a silo treats the callers of the application's grains.</summary>
 internal sealed class GrainAccessOptions
 {
     /// <summary>True if silos identify the callers of the application's grains, and pass them on from grain to grain.</summary>

@@ -1,9 +1,11 @@
 using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
 using Synod.Grains;
 
-namespace Synod.Silo;
+namespace Synod.Orleans;
 
 /// <summary>Tells an application's grain classes from those of Synod and of Orleans.</summary>
 internal static class GrainClasses
