@@ -47,7 +47,7 @@ public interface ILedgerGrain : IGrainWithStringKey
 
     /// <summary>
     /// Executes independent commands, each with its own result, in an order of the shard's choosing that keeps the
-    /// caller's order among commands of one shard.
+    /// caller's order among commands of one shard. The retry of a pending transaction whose money was released since is refused.
     /// </summary>
     [Alias("submit")]
     [Takes(Right.Write)]

@@ -39,7 +39,21 @@ public sealed class ReleasedTests
         Assert.Equal(ProblemCodes.AlreadyExpired, (await RefusalOf(client.SubmitAsync(Shop, expired))).Code);
         Assert.Equal(ProblemCodes.AlreadyExpired, (await RefusalOf(client.ReverseAsync(Shop, refund))).Code);
         Assert.Equal(open.Id, (await RefusalOf(client.SubmitAsync(Shop, replaced))).ReplacedBy);
+
+        SubmitTransaction[] retries = [open with { Replaces = replaced.Id }, posted, voided, expired, Reserve("new")];
+        string?[] codes = [null, null, ProblemCodes.AlreadyVoided, ProblemCodes.AlreadyExpired, null];
+        Assert.Equal(codes, await CodesOf(client.SubmitManyAsync(Shop, retries)));
+        Assert.Equal(codes, await CodesOf(client.SubmitBatchAsync(Shop, retries, atomic: true)));
+        Assert.Equal(codes[1..], await CodesOf(client.SubmitBulkAsync(Shop, retries[1..])));
+        var mixed = await client.SubmitBatchAsync(Shop, [refund, replaced]).IncludingFailures();
+        Assert.Equal((ProblemCodes.AlreadyExpired, open.Id), (mixed[0].Problem?.Code, mixed[1].Problem?.ReplacedBy));
+
+        // A batch that releases its own pending transactions can be retried.
+        Assert.All(await CodesOf(client.SubmitBatchAsync(Shop, [voided, new VoidPending(voided.Id), replaced, retries[0]])), Assert.Null);
     }
+
+    private static async Task<IEnumerable<string?>> CodesOf(Task<IReadOnlyList<ItemResult>> batch) =>
+        (await batch.IncludingFailures()).Select(item => item.Problem?.Code);
 
     private static SubmitTransaction Reserve(string id) => new(TransactionId.Parse(id), Price) { Pending = new PendingTerms(null) };
 

@@ -129,7 +129,8 @@ internal static class TransactionEndpoints
 
         var transactions = submission.Commands;
         call.Caller.Require(name, transactions);
-        var results = transactions.Count == 0 ? [] : await call.SendAsync(new SubmitMany(Kind, name, transactions));
+        var request = new SubmitMany(Kind, name, transactions) { ShowsStatus = submission.Shape == SubmissionShape.One };
+        var results = transactions.Count == 0 ? [] : await call.SendAsync(request);
         results = call.Caller.WithoutTerms(name, transactions, results);
         if (submission.Shape == SubmissionShape.One)
         {

@@ -97,7 +97,10 @@ internal sealed partial class EmbeddedClient
             async call =>
             {
                 var done = ProblemMapper.Done(command is SubmitTransaction submit
-                    ? (await call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, ColumnsOf([submit]))))[0]
+                    ? (await call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, ColumnsOf([submit]))
+                    {
+                        ShowsStatus = true,
+                    }))[0]
                     : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
                 var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
                 return new Written<TransactionDetails>(!done.IsRepeat, ResponseMapper.Of(view));

@@ -46,10 +46,16 @@ internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Co
 {
     public override int Charged => Commands.Count;
 
+    /// <summary>True if the response has the transaction with its current status, as that of a single one does.</summary>
+    public bool ShowsStatus { get; init; }
+
     public override long MemoryIn(ILedgerService ledgers) => MemoryCosts.Of(Commands, ledgers.MaySpanShards(Name));
 
-    public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken) =>
-        ledgers.SubmitAsync(Name, Commands, cancellationToken);
+    public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
+    {
+        var results = ledgers.SubmitAsync(Name, Commands, cancellationToken);
+        return ShowsStatus ? results : ReleasedRetries.RefuseAsync(ledgers, Name, Commands, results, cancellationToken);
+    }
 }
 
 /// <summary>Submits one command.</summary>

@@ -33,7 +33,8 @@ internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items
 
     public async ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
-        var results = (await ledgers.SubmitBatchAsync(Name, Items, IsAtomic, IsPreview, cancellationToken)).ToArray();
+        var submission = ledgers.SubmitBatchAsync(Name, Items, IsAtomic, IsPreview, cancellationToken);
+        var results = (await ReleasedRetries.RefuseAsync(ledgers, Name, Items, submission, cancellationToken)).ToArray();
         var advice = new RefundAdvice(ledgers, Name);
         for (var i = 0; i < results.Length; i++)
         {

@@ -45,7 +45,8 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         var name = Name;
         using var lease = Memory.Lease(name);
         await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name)), cancellationToken);
-        return (await _service.SubmitAsync(name, commands, cancellationToken)).ToArray();
+        var submission = _service.SubmitAsync(name, commands, cancellationToken);
+        return (await ReleasedRetries.RefuseAsync(_service, name, commands, submission, cancellationToken)).ToArray();
     }
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
@@ -54,7 +55,8 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         var name = Name;
         using var lease = Memory.Lease(name);
         await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name), atomic || preview), cancellationToken);
-        return (await _service.SubmitBatchAsync(name, commands, atomic, preview, cancellationToken)).ToArray();
+        var submission = _service.SubmitBatchAsync(name, commands, atomic, preview, cancellationToken);
+        return (await ReleasedRetries.RefuseAsync(_service, name, commands, submission, cancellationToken)).ToArray();
     }
 
     public Task<AccountView?> FindAccountAsync(

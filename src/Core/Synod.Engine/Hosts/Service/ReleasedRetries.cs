@@ -1,0 +1,92 @@
+using Synod.Engine.Ledgers;
+
+namespace Synod.Engine.Hosts;
+
+/// <summary>
+/// Refuses the retry of a pending transaction whose money was released since. It is for results that do not show the transaction's status,
+/// where a caller would take "done" to mean that the money is reserved.
+/// </summary>
+/// <remarks>The state machine must still report that retry as done, since a coordinator resends its steps after a lost response.</remarks>
+public static class ReleasedRetries
+{
+    private const int ReadsAtOnce = 64;
+
+    /// <summary>Awaits the results of commands, and returns them with a refusal in place of each such retry.</summary>
+    public static async ValueTask<IReadOnlyList<CommandResult>> RefuseAsync(
+        ILedgerService ledgers, LedgerName ledger, IReadOnlyList<Command> commands, ValueTask<IReadOnlyList<CommandResult>> submission,
+        CancellationToken cancellationToken)
+    {
+        var results = await submission;
+        if (commands is TransactionBatch { ArePostings: true } || FindRetries(commands, results) is not { } retries)
+        {
+            return results;
+        }
+
+        // A batch that releases its own pending transaction expects that.
+        var releasedHere = commands.Select(ReleasedBy).OfType<TransactionId>().ToHashSet();
+        CommandResult[] revised = [.. results];
+        foreach (var some in retries.Where(retry => !releasedHere.Contains(retry.Id)).Chunk(ReadsAtOnce))
+        {
+            var found = await Task.WhenAll(some.Select(retry => FindFailureAsync(ledgers, ledger, retry.Id, cancellationToken)));
+            foreach (var (retry, failure) in some.Zip(found))
+            {
+                revised[retry.Item] = failure ?? revised[retry.Item];
+            }
+        }
+
+        return revised;
+    }
+
+    private static List<(int Item, TransactionId Id)>? FindRetries(IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results)
+    {
+        List<(int, TransactionId)>? retries = null;
+        for (var i = 0; i < results.Count; i++)
+        {
+            if (!CommandResults.IsNew(results, i, out _) && results[i] is CommandResult.Done && ReservedBy(commands[i]) is { } id)
+            {
+                retries ??= [];
+                retries.Add((i, id));
+            }
+        }
+
+        return retries;
+    }
+
+    private static TransactionId? ReservedBy(Command command) => command switch
+    {
+        SubmitTransaction { Pending: not null } submit => submit.Id,
+        ReverseTransaction { Pending: not null } refund => refund.Id,
+        _ => null,
+    };
+
+    private static TransactionId? ReleasedBy(Command command) => command switch
+    {
+        VoidPending release => release.Id,
+        SubmitTransaction submit => submit.Replaces,
+        _ => null,
+    };
+
+    private static async Task<CommandResult?> FindFailureAsync(
+        ILedgerService ledgers, LedgerName ledger, TransactionId id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var view = await ledgers.AskAsync(ledger, new FindTransaction(id), cancellationToken);
+            return RefusalOf(id, view?.Resolution) is { } refusal ? new CommandResult.Refused(refusal) : null;
+        }
+        catch (UnavailableException e)
+        {
+            return new CommandResult.Failed(new OutcomeUnknownException(
+                $"The pending transaction '{id}' exists, but its status cannot be read now. Repeat it with the same id.", e));
+        }
+    }
+
+    private static Refusal? RefusalOf(TransactionId id, ResolutionEntry? end) => end switch
+    {
+        PendingVoided { ReplacedBy: { } successor } =>
+            new(RefusalCode.AlreadyReplaced, $"The pending transaction '{id}' was replaced by '{successor}'.") { ReplacedBy = successor },
+        PendingVoided => new(RefusalCode.AlreadyVoided, $"The pending transaction '{id}' was voided."),
+        PendingExpired => new(RefusalCode.AlreadyExpired, $"The pending transaction '{id}' has expired."),
+        _ => null,
+    };
+}
