@@ -29,11 +29,12 @@ public sealed class StoreCreationTests : StoreDirectoryTest
         }
 
         var votes = Enumerable.Range(1, acceptors).Select(n => $"acceptor-{n}.db");
-        string[] expected = ["index.db", "signing.key", "synod.creator", "synod.files", "synod.json", "synod.lock", .. votes];
+        string[] expected = [".gitignore", "index.db", "signing.key", "synod.creator", "synod.files", "synod.json", "synod.lock", .. votes];
         Assert.Equal(
             expected.Order(StringComparer.Ordinal),
             Directory.EnumerateFiles(Root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.Equal($"{StoreFormats.Newest}\n", File.ReadAllText(In("synod.creator")));
+        Assert.Equal("*\n", File.ReadAllText(In(".gitignore")));
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(In("signing.key")));

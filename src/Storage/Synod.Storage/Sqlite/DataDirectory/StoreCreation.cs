@@ -49,6 +49,13 @@ internal static class StoreCreation
             Restoring = isRestore,
         };
         manifest.Write(files.Manifest);
+
+        // The default directory is in the application's project, and has the signing key.
+        if (!File.Exists(files.GitIgnore))
+        {
+            DurableFile.WriteAllText(files.GitIgnore, "*\n");
+        }
+
         if (!isRestore)
         {
             CreatorFile.Write(files);

@@ -28,6 +28,8 @@ internal sealed record StoreFiles(string Root)
 
     public string Creator => Path.Combine(Root, "synod.creator");
 
+    public string GitIgnore => Path.Combine(Root, ".gitignore");
+
     public string Index => Path.Combine(Root, "index.db");
 
     public string Cache => Path.Combine(Root, "cache");
@@ -94,11 +96,11 @@ internal sealed record StoreFiles(string Root)
     /// <summary>A file that no store would have put there; null if there is none.</summary>
     public string? FindForeign()
     {
-        // An interrupted creation leaves the lock and an unfinished manifest. A new disk has `lost+found`.
+        // An interrupted creation leaves the lock and an unfinished manifest. A new disk has `lost+found`, and `rm *` skips dot files.
         string[] known =
         [
             Lock, Manifest, Manifest + UnfinishedSuffix, Access, Access + UnfinishedSuffix, AccessLocked, AccessLocked + UnfinishedSuffix,
-            Path.Combine(Root, "lost+found"),
+            GitIgnore, Path.Combine(Root, "lost+found"),
         ];
         return Directory.EnumerateFileSystemEntries(Root)
             .FirstOrDefault(entry => !known.Contains(entry) && entry != NamedKey && !MemberFiles.IsKey(entry));
