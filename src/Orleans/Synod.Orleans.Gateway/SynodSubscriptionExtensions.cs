@@ -127,6 +127,10 @@ public static class SynodSubscriptionExtensions
     {
         public void ValidateConfiguration()
         {
+            // By name, since this package does not depend on that provider's.
+            var provider = services.GetService<IGrainStorage>()?.GetType().FullName;
+            subscription.HasSharedRows = provider is "Orleans.Storage.AzureTableGrainStorage";
+
             var known = services.GetRequiredService<IServiceProviderIsKeyedService>();
             var storage = subscription.Options.StorageName;
             if (storage is null ? !known.IsService(typeof(IGrainStorage)) : !known.IsKeyedService(typeof(IGrainStorage), storage))

@@ -118,7 +118,14 @@ internal sealed class SavedGrains : IDisposable
             return;
         }
 
+        // Under another name of the silos' place, or after a copy of its rows, the mark has the noted address.
         Warning = place.FindMove(_address);
+        if (Warning is not null && await place.ReadMarkedAddressAsync(serviceId, cancel) is { } marked && marked != _address)
+        {
+            throw new GrainStateException(
+                $"The rows in '{place.Address}' are outdated, because the silos have moved to '{_address}'. Pass their --grain-storage.");
+        }
+
         _address ??= place.Address;
         _spool = new GrainSpool();
         await place.ReadAsync(serviceId, _spool.Add, cancel);

@@ -116,6 +116,14 @@ public sealed class ApplicationRestoreTests : IDisposable
         var moved = await RunAsync(ExitCode.Ok, [.. BackupOf(server), "--grain-storage", server.Connection + "?schema=moved"]);
         Assert.Contains("but the store has recorded", moved.Error);
 
+        // The silos go on in another place, and the job keeps the former one.
+        await RunAsync(ExitCode.Ok, "grain-storage", "forget", "--store", server.Connection);
+        var options = OptionsOf(server);
+        options[Array.IndexOf(options, "--grain-storage") + 1] += "?schema=next";
+        await UseShopAsync(options, _ => Task.CompletedTask);
+        var outdated = await RunAsync(ExitCode.Unavailable, [.. BackupOf(server), "--grain-storage", server.Connection + "?schema=moved"]);
+        Assert.Contains("are outdated, because the silos have moved", outdated.Error);
+
         // The backup now has a copy, but not from its last run.
         await RunAsync(ExitCode.Unavailable, [.. BackupOf(server), "--grain-storage", foreign]);
         string[] restore =

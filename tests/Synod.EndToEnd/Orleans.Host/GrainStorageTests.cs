@@ -6,6 +6,7 @@ using Orleans.Serialization.Serializers;
 using Orleans.Storage;
 using Orleans.TestingHost;
 using Synod.Engine.Ports;
+using Synod.Orleans.AzureTables;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using static Synod.Silo.Tests.GrainBackend;
@@ -293,6 +294,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
         await _place.PrepareAsync(Service, note, reports.Add, default);
         Assert.Contains("has recorded 'elsewhere'", Assert.Single(reports), StringComparison.Ordinal);
         Assert.Equal(_place.Address, await note.ReadGrainStorageAsync(default));
+        Assert.Equal(_place.Address, await _place.ReadMarkedAddressAsync(Service, default));
     }
 
     [FactIf(Has.Postgres)]

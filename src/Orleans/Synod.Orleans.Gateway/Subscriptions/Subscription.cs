@@ -34,6 +34,9 @@ internal abstract class Subscription(string ledgers, SubscriberGrains subscriber
     /// <summary>The cause of the status's problem, if this silo delivers; otherwise null.</summary>
     public string? Cause { get; set; }
 
+    /// <summary>True if the silo's default grain storage gives the keys <c>a/b</c> and <c>a_b</c> one row.</summary>
+    public bool HasSharedRows { get; set; }
+
     /// <summary>Calls its grain, which starts the delivery if need be.</summary>
     /// <param name="hasGrown">True if its ledger may have new entries.</param>
     public abstract Task<SubscriptionStatus> WakeAsync(IGrainFactory grains, bool hasGrown);
@@ -45,12 +48,22 @@ internal abstract class Subscription(string ledgers, SubscriberGrains subscriber
     public abstract Task<bool> ResumeAsync(IGrainFactory grains, LedgerName ledger);
 
     /// <summary>The keys that the options give an event.</summary>
-    public IEnumerable<string> KeysOf(LedgerEvent happened) => (options.Keys?.Invoke(happened) ?? AccountsOf(happened.Data)).Distinct();
+    /// <exception cref="NotSupportedException">The grain of one of its accounts may share its stored state with another's.</exception>
+    public IEnumerable<string> KeysOf(LedgerEvent happened) =>
+        (options.Keys?.Invoke(happened) ?? AccountsOf(happened.Data).Select(RequireOwnRow)).Distinct();
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
         Task.FromResult(Status is { Problem: { } problem, IsPassing: var isPassing }
             ? new HealthCheckResult(isPassing ? HealthStatus.Degraded : HealthStatus.Unhealthy, Cause ?? problem)
             : HealthCheckResult.Healthy());
+
+    // All keys begin with the prefix, so a slash in it confuses none of them.
+    private string RequireOwnRow(string account) => HasSharedRows && account.AsSpan(options.Query.Prefix.Length).Contains('/')
+        ? throw new NotSupportedException(
+            $"Orleans' storage for Azure tables would give the grain of the account '{account}' the same row as one with '_' for '/'. "
+            + "Replace AddAzureTableGrainStorageAsDefault with AddSynodTableStorageAsDefault, which reads your rows. If these grains keep "
+            + "no state in the default storage, set the subscription's Keys.")
+        : account;
 
     // A key for only some accounts gets sides in place of transfers.
     private IEnumerable<string> AccountsOf(EventData data)

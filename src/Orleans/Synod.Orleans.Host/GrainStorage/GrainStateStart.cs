@@ -4,7 +4,7 @@ using Orleans.Providers;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
-using Synod.Ledger;
+using Synod.Orleans.AzureTables;
 using Synod.Storage.Tables;
 
 namespace Synod.Silo;
@@ -18,7 +18,9 @@ internal static class GrainStateStart
     public static void AddTo(this IGrainStateStore place, ISiloBuilder silo)
     {
         silo.Services.AddGrainStorage(Default, (services, _) => new RowGrainStorage(
-            place.OpenRows(services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId, () => AllowHashedRowAsync(services)),
+            place.OpenRows(
+                services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,
+                () => RowGrainStorage.AllowHashedRowAsync(services)),
             SerializerOf(place, services), services.GetRequiredService<IActivatorProvider>()));
         if (!silo.Services.Any(service => service.ServiceType == typeof(IReminderTable)))
         {
@@ -90,9 +92,6 @@ internal static class GrainStateStart
         ? null
         : $"the grain storage is '{place.Address}', but the store has recorded '{noted}'. "
             + "Unless it has the service's current state, correct --grain-storage.";
-
-    private static Task AllowHashedRowAsync(IServiceProvider services) =>
-        services.GetRequiredService<ILedgerService>().UseFeatureAsync(StoreFeature.HashedGrainRow, CancellationToken.None).AsTask();
 
     // Orleans' provider for tables prefers a serializer with the storage's name, so rows that it wrote may have that one's format.
     private static IGrainStorageSerializer SerializerOf(IGrainStateStore place, IServiceProvider services) =>

@@ -1,3 +1,4 @@
+using Synod.Orleans.AzureTables;
 using Synod.Storage.Postgres;
 
 namespace Synod.Silo;
@@ -45,7 +46,11 @@ internal interface IGrainStateStore : IAsyncDisposable
     Task CreateTablesAsync(CancellationToken cancellationToken);
 
     /// <summary>Gives both tables the service's mark. It tells a table without the service's rows from a foreign or a new one.</summary>
+    /// <remarks>The mark of the states also records <see cref="Address"/>.</remarks>
     Task MarkAsync(string serviceId, CancellationToken cancellationToken);
+
+    /// <summary>The address under which a silo has last started on this table of states; null if none has.</summary>
+    Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken);
 
     /// <summary>
     /// Reads all rows of a service while its silos run. No position of a subscription is newer than the state of its grains, so a restore

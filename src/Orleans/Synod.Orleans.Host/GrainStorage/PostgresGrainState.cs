@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using Npgsql;
 using Orleans.Configuration;
+using Synod.Orleans.AzureTables;
 using Synod.Storage.Postgres;
 
 namespace Synod.Silo;
@@ -75,8 +76,25 @@ internal sealed class PostgresGrainState : IGrainStateStore
     public Task CreateTablesAsync(CancellationToken cancellationToken) =>
         UseAsync(connection => CreateTablesAsync(connection, cancellationToken), cancellationToken);
 
-    public Task MarkAsync(string serviceId, CancellationToken cancellationToken) =>
-        UseAsync(connection => MarkAsync(connection, serviceId, GrainTables.Both, cancellationToken), cancellationToken);
+    public Task MarkAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+        async connection =>
+        {
+            await MarkAsync(connection, serviceId, GrainTables.Both, cancellationToken);
+            await using var record = Command(
+                connection, $"update {Quote(StateTable)} set etag = $2 where service_id = $1", serviceId + MarkSuffix);
+            record.Parameters.Add(new() { Value = Address });
+            return await record.ExecuteNonQueryAsync(cancellationToken);
+        },
+        cancellationToken);
+
+    public Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+        async connection =>
+        {
+            await using var select = Command(
+                connection, $"select etag from {Quote(StateTable)} where service_id = $1 and etag <> ''", serviceId + MarkSuffix);
+            return (string?)await select.ExecuteScalarAsync(cancellationToken);
+        },
+        cancellationToken);
 
     // All rows are from one snapshot.
     public Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken) => UseAsync(

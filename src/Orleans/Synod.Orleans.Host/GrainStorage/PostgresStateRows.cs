@@ -1,5 +1,6 @@
 using System.Text;
 using Npgsql;
+using Synod.Orleans.AzureTables;
 
 namespace Synod.Silo;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Azure;
 using Azure.Data.Tables;
+using Synod.Orleans.AzureTables;
 
 namespace Synod.Silo;
 
@@ -13,14 +14,9 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
     private const string ReminderTable = "OrleansReminders";
     private const string ServiceIdColumn = "ServiceId";
     private const string RestoringColumn = "Restoring";
+    private const string AddressColumn = "Address";
     private const string Bytes = "bytes";
     private const int RequestsAtOnce = 32;
-
-    /// <summary>
-    /// The names of the subscriptions' states, in the order in which a backup reads them before all others. A watch vouches for positions,
-    /// and a position for the state of grains.
-    /// </summary>
-    public static IReadOnlyList<string> ReadFirst { get; } = ["synodwatch", "synodposition"];
 
     public string Address => account.Uri.GetLeftPart(UriPartial.Path).TrimEnd('/');
 
@@ -64,15 +60,20 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
         async () =>
         {
             await Reminders.UpsertEntityAsync(MarkOf(serviceId), TableUpdateMode.Merge, cancellationToken);
-            return await States.UpsertEntityAsync(MarkOf(serviceId), TableUpdateMode.Merge, cancellationToken);
+            var mark = MarkOf(serviceId);
+            mark[AddressColumn] = Address;
+            return await States.UpsertEntityAsync(mark, TableUpdateMode.Merge, cancellationToken);
         },
         cancellationToken);
+
+    public Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken) =>
+        UseAsync(async () => (await FindMarkAsync(States, serviceId, cancellationToken))?.GetString(AddressColumn), cancellationToken);
 
     public Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken) => UseAsync(
         async () =>
         {
-            var rest = string.Join(" and ", ReadFirst.Select(name => $"RowKey ne '{name}'"));
-            foreach (var names in ReadFirst.Select(name => $"RowKey eq '{name}'").Append(rest))
+            var rest = string.Join(" and ", TableStateRows.ReadFirst.Select(name => $"RowKey ne '{name}'"));
+            foreach (var names in TableStateRows.ReadFirst.Select(name => $"RowKey eq '{name}'").Append(rest))
             {
                 await CopyAsync(States, $"{IsOf(serviceId)} and {names}");
             }

@@ -1,11 +1,20 @@
+using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
+using Synod.Engine.Hosts;
+using Synod.Ledger;
 
-namespace Synod.Silo;
+namespace Synod.Orleans.AzureTables;
 
 /// <summary>A grain storage with one row for each state. Every write is conditional on the ETag that was read.</summary>
 internal sealed class RowGrainStorage(IStateRows rows, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
 {
+    /// <summary>Raises the store's format for a hashed row. A silo without the ledger has no store, and so no format to keep.</summary>
+    /// <exception cref="UpgradeIncompleteException">The format cannot be raised.</exception>
+    public static Task AllowHashedRowAsync(IServiceProvider silo) =>
+        silo.GetService<ILedgerService>()?.UseFeatureAsync(StoreFeature.HashedGrainRow, CancellationToken.None).AsTask()
+        ?? Task.CompletedTask;
+
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var row = await rows.ReadAsync(new StateKey(grainId, stateName));

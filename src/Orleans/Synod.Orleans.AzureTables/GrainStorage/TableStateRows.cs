@@ -1,7 +1,9 @@
+using System.Text;
 using Azure;
 using Azure.Data.Tables;
+using Synod.Storage.AzureTables;
 
-namespace Synod.Silo;
+namespace Synod.Orleans.AzureTables;
 
 /// <summary>States in an Azure table, in the layout of Orleans' provider (docs/reference/formats.md, "Grain state").</summary>
 /// <remarks>
@@ -22,6 +24,12 @@ internal sealed class TableStateRows(TableClient table, string serviceId, Func<T
     // A key has at most 1 KiB, which services count in bytes of UTF-16 or in characters. Between the two, only the service knows.
     private const int SurelyValidLength = 512;
     private const int MaxLength = 1_023;
+
+    /// <summary>
+    /// The names of the subscriptions' states, in the order in which a backup reads them before all others. A watch vouches for positions,
+    /// and a position for the state of grains.
+    /// </summary>
+    public static IReadOnlyList<string> ReadFirst { get; } = ["synodwatch", "synodposition"];
 
     public Task<StoredBytes?> ReadAsync(StateKey key) => GuardAsync(async () => (await FindAsync(key)).Stored);
 
@@ -86,6 +94,13 @@ internal sealed class TableStateRows(TableClient table, string serviceId, Func<T
 
     private static byte[] DataOf(TableEntity row)
     {
+        // Orleans' provider writes text if its UseStringFormat is set.
+        if (row.ContainsKey("StringData"))
+        {
+            var parts = Enumerable.Range(0, MaxParts).Select(number => row.GetString("String" + PartName(number)));
+            return Encoding.UTF8.GetBytes(string.Concat(parts));
+        }
+
         using var data = new MemoryStream();
         for (var number = 0; row.GetBinary(PartName(number)) is { } part; number++)
         {
@@ -216,5 +231,5 @@ internal sealed class TableStateRows(TableClient table, string serviceId, Func<T
 
     // The partition key of a plain row has a second underscore. A backup finds the subscriptions' rows by their row key.
     private TableEntity HashedRowOf(StateKey key) =>
-        new($"{serviceId}_{key.Hash()}", TableGrainState.ReadFirst.Contains(key.Name) ? key.Name : "state");
+        new($"{serviceId}_{key.Hash()}", ReadFirst.Contains(key.Name) ? key.Name : "state");
 }
