@@ -25,7 +25,7 @@ start=$(sed 's|</configuration>||' "$config")
 cat >"$config" <<END
 $start
 <packageSourceMapping>
-<packageSource key="synod"><package pattern="Synod.*" /><package pattern="*" /></packageSource>
+<packageSource key="synod"><package pattern="Synod" /><package pattern="Synod.*" /><package pattern="*" /></packageSource>
 $others
 </packageSourceMapping>
 </configuration>
