@@ -37,7 +37,7 @@ internal sealed partial class SleepLoop
     private readonly DueQueue _queue = new();
     private readonly TimerPoll _timers;
     private readonly DueWakings _wakings;
-    private readonly AcceptorChangeLoop _changes;
+    private readonly ChangeRowLoop _changes;
     private readonly LingeringShards _lingering;
     private readonly RemoteWakings? _remote;
     private readonly RoundFailures _failures;
@@ -61,7 +61,7 @@ internal sealed partial class SleepLoop
         _sweep = new LedgerSweep(watch, host.Directory, TryVisitAsync);
         _timers = new TimerPoll(watch, _queue, shard => IsPoller || host.Leads(shard));
         _wakings = new DueWakings(_queue, watch.Time, (due, stop) => TryServeAsync(ServeAsync(due, stop)));
-        _changes = new AcceptorChangeLoop(watch, host);
+        _changes = new ChangeRowLoop(watch, host);
         _lingering = new LingeringShards(watch.Time);
         _remote = host.Peers is null ? null : new RemoteWakings(host.Peers);
     }
@@ -80,7 +80,7 @@ internal sealed partial class SleepLoop
         ? new SleepStatus(awake, Math.Max(0, census.Count - awake), Overdue, _watch.Sweep?.FindSweptKey(census.Signer))
         : null;
 
-    /// <summary>Runs <see cref="AcceptorChangeLoop.KeepAsync"/>, and reports a failure as a health warning.</summary>
+    /// <summary>Runs <see cref="ChangeRowLoop.KeepAsync"/>, and reports a failure as a health warning.</summary>
     public Task KeepChangesAsync(CancellationToken stop) => TryAsync("Backups and read replicas may read all heads.", async () =>
     {
         await _changes.KeepAsync(stop);

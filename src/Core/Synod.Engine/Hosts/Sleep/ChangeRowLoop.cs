@@ -6,7 +6,7 @@ namespace Synod.Engine.Hosts;
 /// </summary>
 /// <param name="watch">Has the rows and the clock.</param>
 /// <param name="host">The service.</param>
-internal sealed class AcceptorChangeLoop(AlarmWatch watch, SleepHost host)
+internal sealed class ChangeRowLoop(AlarmWatch watch, SleepHost host)
 {
     // Change rows, which record that a ledger got blocks, are kept a day longer than readers may look back, which allows for the readers'
     // safety margin and for clock differences.
