@@ -79,12 +79,24 @@ public sealed class LimitIntentTests : IDisposable
     }
 
     [Fact]
-    public void A_refund_counts_if_it_lowers_a_limited_account_or_is_pending()
+    public void A_pending_refund_that_only_passes_through_an_account_neither_counts_nor_gives_back()
+    {
+        var pending = new PendingTerms(null);
+
+        _shard.Have(Through("call", 100), Refund("part", "call", 40, 40) with { Pending = pending });
+        Assert.Equal("100 100", _shard.Used());
+
+        _shard.Have(Make.PostIt("part"), Refund("rest", "call") with { Pending = pending }, Make.VoidIt("rest"));
+        Assert.Equal("100 100", _shard.Used());
+    }
+
+    [Fact]
+    public void A_refund_counts_if_it_lowers_a_limited_account()
     {
         _shard.Have(Through("call", 90));
 
         _shard.Exceeds(Refund("own-money", "call", 20, 19));
-        _shard.Exceeds(Refund("later", "call", 20, 20) with { Pending = new PendingTerms(null) });
+        _shard.Exceeds(Refund("later", "call", 20, 19) with { Pending = new PendingTerms(null) });
         _shard.Have(Limit(5, account: "sales")).Exceeds(Refund("capped", "call", 6, 6));
     }
 

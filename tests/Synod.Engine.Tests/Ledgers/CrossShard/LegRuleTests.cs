@@ -83,15 +83,19 @@ public class LegRuleTests
         Assert.Equal(["60", "70"], await bank.BalancesAsync(Shop, Bob));
     }
 
-    [Fact]
-    public async Task A_refund_through_a_limited_account_does_not_count()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_refund_through_a_limited_account_does_not_count(bool isPending)
     {
         await using var bank = await StartAsync();
+        await bank.SubmitAsync(TopUp);
         await bank.SubmitAsync(new ChangeAccount(Bob, null) { DebitLimits = [new(LimitPeriod.Day, new Amount(30))] });
         var call = Pay("call", null, (First, Bob, 30), (Bob, Shop, 30));
         await bank.SubmitAsync(call);
+        var refund = new ReverseTransaction(TransactionId.Parse("refund"), call.Id) { Pending = isPending ? new PendingTerms(null) : null };
 
-        Assert.Equal("new", Say(await bank.SubmitAsync(new ReverseTransaction(TransactionId.Parse("refund"), call.Id))));
+        Assert.Equal("new", Say(await bank.SubmitAsync(refund)));
 
         Assert.Equal(new Amount(30), Assert.Single((await bank.Ledger.AskAsync(new FindAccount(Bob), default))!.DebitLimits).Used);
     }

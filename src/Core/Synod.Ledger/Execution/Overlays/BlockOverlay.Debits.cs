@@ -4,15 +4,16 @@ namespace Synod.Ledger;
 internal sealed partial class BlockOverlay
 {
     /// <summary>
-    /// True for a posted reversal, or its leg, that leaves the balance of each limited account that it debits unchanged. It passes limits,
-    /// as a correction does. A pending one does not, since it may be posted in part.
+    /// True for a reversal, or its leg, that leaves the balance of each limited account that it debits unchanged. It passes limits, as a
+    /// correction does. A pending one may be posted with other amounts, but that needs the permission that can pass limits anyway.
     /// </summary>
     public bool OnlyPassesThroughLimits(Command command, Entry entry)
     {
         var reversal = entry switch
         {
             TransactionPosted { Reverses: not null } posted => posted.Transfers,
-            TransactionPrepared { IsPending: false } leg when command is PrepareTransaction { IsReversal: true } => leg.Transfers,
+            TransactionReserved { Original: not null } reserved => reserved.Transfers,
+            TransactionPrepared leg when command is PrepareTransaction { IsReversal: true } => leg.Transfers,
             _ => null,
         };
         if (reversal is null)
