@@ -6,6 +6,9 @@ namespace Synod.Engine.Tests;
 /// <summary>The leader's loop with grants that are due.</summary>
 public class LapseTests
 {
+    private static readonly ReverseTransaction Reversal = new(TransactionId.Parse("undo"), TransactionId.Parse("job"));
+    private static readonly SubmitTransaction Replacement = Pay("right", "a", "b", 1);
+
     [Fact]
     public async Task A_backlog_of_lapses_leaves_room_for_payments_and_no_expired_credit_is_spent()
     {
@@ -77,6 +80,61 @@ public class LapseTests
         var view = (await server.AskAsync(Bank, new FindAccount(AccountId.Parse("a")), default))!;
         Assert.Equal((new Amount(Count), new Amount(Count)), (view.Account.Totals.CreditsPosted, view.Account.Totals.DebitsPosted));
         Assert.Empty(view.Grants);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_batch_cannot_reverse_and_replace_a_payment_from_an_expired_grant(bool paysFirst, bool isPreview)
+    {
+        await using var machine = new Machine();
+        var server = await StartWithPaidJobAsync(machine, minutesLater: 2);
+        Command[] batch = paysFirst ? [Replacement, Reversal] : [Reversal, Replacement];
+
+        var results = await server.SubmitBatchAsync(Bank, batch, atomic: true, isPreview, default);
+        await Simulated.RunUntilIdleAsync();
+
+        var why = Assert.IsType<CommandResult.Refused>(results[0]).Why;
+        Assert.Equal((RefusalCode.AgainstGrant, 1), (why.Code, why.Item));
+        Assert.Equal(("100", "1"), (await server.BalanceAsync("a"), await server.BalanceAsync("c")));
+    }
+
+    [Theory]
+    [InlineData("unexpired", "100")]
+    [InlineData("new grant", "100")]
+    [InlineData("other payer", "100")]
+    [InlineData("retry", "99")]
+    public async Task A_batch_that_charges_no_lapsed_refund_again_is_accepted(string kind, string balance)
+    {
+        await using var machine = new Machine();
+        var server = await StartWithPaidJobAsync(machine, minutesLater: kind == "unexpired" ? 0 : 2);
+        Command[] batch = kind switch
+        {
+            "new grant" => [Reversal, Give("goodwill", "a", Timestamp.Max), Replacement],
+            "other payer" => [Reversal, Pay("right", "world", "b", 1)],
+            _ => [Reversal, Replacement],
+        };
+        if (kind == "retry")
+        {
+            await server.SubmitAsync(Bank, batch, default);
+        }
+
+        var results = await server.SubmitBatchAsync(Bank, batch, atomic: true, preview: false, default);
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.All(results, result => Assert.IsType<CommandResult.Done>(result));
+        Assert.Equal(balance, await server.BalanceAsync("a"));
+    }
+
+    // The account has 100 of its own, and a grant of one minute has paid for its job.
+    private static async Task<LocalLedgers> StartWithPaidJobAsync(Machine machine, int minutesLater)
+    {
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1));
+        await server.SubmitAsync(Bank, [Pay("top-up", "world", "a", 100), Give("plan", "a", expiry), Pay("job", "a", "c", 1)], default);
+        machine.Time.Advance(TimeSpan.FromMinutes(minutesLater));
+        return server;
     }
 
     private static SubmitTransaction Give(string id, string to, Timestamp expiry) =>

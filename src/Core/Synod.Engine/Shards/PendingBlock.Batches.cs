@@ -36,6 +36,7 @@ internal sealed partial class PendingBlock
         var start = _executed.Count;
         target.ActFor(source.Author);
         var atomic = source.Validity.IsAtomic ? new AtomicBatchRule(target.FirstIndex + (ulong)entries) : null;
+        var refunds = source.Validity.IsAtomic ? new LapsedRefundRule(target) : null;
         var previewBytes = 0L;
         for (var item = first; item < first + count; item++)
         {
@@ -51,6 +52,7 @@ internal sealed partial class PendingBlock
             var command = source[item];
             var hasRoom = TryExecute(target, command, history, entropy, out var executed);
             var refusal = hasRoom ? atomic?.After(item, command, executed.Other) : TooLarge with { Item = item };
+            refusal ??= executed.Other is null ? refunds?.After(item, command, executed.Index) : null;
             if (refusal is null)
             {
                 _executed.Add(target == draft ? executed : AsPreview(executed, target));
