@@ -58,7 +58,7 @@ internal static class EraseCommand
                 "backups: back up to the same folder again, and delete all other copies",
                 "exports, and whatever else was made of answers",
                 "mirrors: the next synod mirror erases it there",
-                "a store on PostgreSQL: dead rows until VACUUM FULL, the WAL and its archives, replicas, and statement logs",
+                "a store or mirror on PostgreSQL: dead rows until VACUUM FULL, the WAL and its archives, replicas, and statement logs",
                 .. (erasure.Followers ?? []).Select(url => $"the read replica {url}, and its own replicas: until they have caught up"),
                 .. webhooks.Select(webhook => $"the receiver of the webhook {webhook.Id}: {webhook.Url}"),
             ];

@@ -6,6 +6,11 @@ namespace Synod.Cli;
 /// <summary>A mirror in a file of SQLite.</summary>
 internal sealed class SqliteMirror : MirrorDatabase
 {
+    private const string Balances = "balances";
+
+    private static readonly string[] Sums =
+        ["balance", "debits_posted", "credits_posted", "debits_pending", "credits_pending", "normal_balance"];
+
     private readonly SqliteConnection _connection;
 
     public SqliteMirror(SqliteConnection connection)
@@ -22,6 +27,24 @@ internal sealed class SqliteMirror : MirrorDatabase
 
         // WAL mode lets others read meanwhile. A power cut may lose the last commits, but never part of one.
         await ExecuteAsync("pragma journal_mode = wal; pragma synchronous = normal; pragma secure_delete = on", cancellationToken);
+
+        // An older version's view shows rounded sums. One that a user has changed stays.
+        var (view, comment, query) = Array.Find(MirrorSchema.Views, one => one.Name == Balances);
+        if (await ReadAsync($"select sql from sqlite_master where name = '{view}'", cancellationToken) is string stored
+            && stored.EndsWith(query, StringComparison.Ordinal))
+        {
+            await using var transaction = await _connection.BeginTransactionAsync(cancellationToken);
+            await CreateAsync(view, comment, query, cancellationToken);
+            await transaction.CommitAsync(cancellationToken);
+        }
+    }
+
+    // SQLite adds up amounts over 64 bits as floating-point numbers. Such a sum is null instead of rounded.
+    protected override Task CreateAsync(string view, string comment, string query, CancellationToken cancellationToken)
+    {
+        var exact = string.Join(", ", Sums.Select(sum => $"case typeof({sum}) when 'integer' then {sum} end as {sum}"));
+        var select = view == Balances ? $"select account, asset, {exact} from (\n{query})" : query;
+        return base.CreateAsync(view, comment, select, cancellationToken);
     }
 
     // The connection has no busy handler, so a checkpoint that a reader blocks returns 1 at once.

@@ -188,6 +188,27 @@ public sealed class MirrorRowsTests : IDisposable
             await ReadAsync("select amount, typeof(amount) from transfers order by position"));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_balance_over_64_bits_is_null_and_not_rounded(bool hasOlderView)
+    {
+        await WriteAsync([Post("large", (UInt128)ulong.MaxValue)]);
+        if (hasOlderView)
+        {
+            await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+            await connection.OpenAsync();
+            await using var command = connection.CreateCommand();
+            command.CommandText = $"drop view balances; create view balances as -- Totals.\n{MirrorSchema.Views[^1].Query}";
+            await command.ExecuteNonQueryAsync();
+            await WriteAsync();
+        }
+
+        Assert.Equal(
+            ["null|0|null"],
+            await ReadAsync($"select typeof(balance), debits_posted, typeof(credits_posted) from balances where account = '{Ada}'"));
+    }
+
     [Fact]
     public async Task A_transaction_keeps_what_its_client_wrote()
     {
