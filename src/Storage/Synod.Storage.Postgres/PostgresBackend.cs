@@ -77,6 +77,28 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     /// <inheritdoc/>
     public string? DefaultIndex(IReadOnlyList<string> connections) => connections.Distinct().ToArray() is [var only] ? only : null;
 
+    /// <inheritdoc/>
+    public async Task DeleteDefaultIndexAsync(string connection, string storeId, Ledger.ShardKey shard, CancellationToken cancellationToken)
+    {
+        var database = Open(connection);
+
+        // A piece's name begins with STORE/KEY/LEDGER/SHARD/.
+        var pieces = $"{database.Schema}.piece where starts_with(name, $1) and starts_with(substring(name, '^[^/]*/[^/]*/(.*)'), $2)";
+        object[] prefixes = [storeId + "/", $"{shard.Ledger}/{shard.Number}/"];
+        try
+        {
+            // A read has the shorter timeout, so a server that hangs delays the erasure less.
+            if (await database.ReadAsync([new($"select 1 from {pieces} limit 1", prefixes)], cancellationToken) is [_])
+            {
+                await database.WriteAsync([new($"delete from {pieces}", prefixes)], Timeouts.IndexTransfer, cancellationToken);
+            }
+        }
+        catch (StoreException)
+        {
+            // The erasure reports this database's acceptor as missing. The shard's next erasure tries again.
+        }
+    }
+
     /// <summary>Opens a database that is closed, on the operator's word that it has all commits.</summary>
     /// <returns>False if it was open already.</returns>
     /// <exception cref="StoreException">It does not answer, or a process has found that it lost commits.</exception>

@@ -3,6 +3,7 @@ using System.Transactions;
 using Npgsql;
 using Synod.Consensus;
 using Synod.Engine.Ports;
+using Synod.Ledger;
 using Synod.Storage.Contract;
 using Synod.Storage.Tables;
 
@@ -31,6 +32,37 @@ public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifeti
         Assert.Equal("True", await postgres.Server.SqlAsync($"select count(distinct xmin::text) < 600 from {Schema}.vote"));
         await postgres.DisconnectAsync();
         Assert.Equal("0", await postgres.Server.SqlAsync($"select count(*) from {Schema}.writer"));
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task With_a_local_index_erasures_and_purges_delete_their_shard_from_the_former_shared_one()
+    {
+        using var scratch = new Scratch();
+        await using var backend = new PostgresBackend();
+        ShardKey[] shards = [new(Sample.Shard.Ledger, 1), new(Sample.Shard.Ledger, 10)];
+        await using (var shared = await OpenAsync(isLocal: false))
+        {
+            foreach (var shard in shards)
+            {
+                await shared.Index.AppendAsync(shard, Sample.Empty(1, 1), default);
+                await shared.Index.SaveSnapshotAsync(shard, 1, stream => stream.WriteByte(1), default);
+            }
+        }
+
+        await using var local = await OpenAsync(isLocal: true);
+        Assert.Equal("1 10", await ListShardsAsync());
+
+        await local.Index.EraseTermsAsync(shards[0], [], default);
+        Assert.Equal("10", await ListShardsAsync());
+        await local.Index.DropAsync(shards[1], default);
+        Assert.Equal("none", await ListShardsAsync());
+
+        Task<TablesStore> OpenAsync(bool isLocal) => TablesStore.OpenAsync(
+            backend, [_url], null, null, null, scratch["signing.key"], id => scratch[id], ownsIndex: isLocal, new IndexSettings(), null,
+            new CreationRules(Data: null, MustExist: false), default);
+
+        async Task<string?> ListShardsAsync() => await postgres.Server.SqlAsync(
+            $"select coalesce(string_agg(distinct nullif(split_part(name, '/', 4), ''), ' '), 'none') from {Schema}.piece");
     }
 
     [FactIf(Has.Postgres)]

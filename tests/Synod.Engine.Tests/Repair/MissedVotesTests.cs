@@ -264,6 +264,30 @@ public sealed class MissedVotesTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_acceptor_that_missed_an_erasure_gives_the_metadata_to_no_read_and_no_update(bool restarts)
+    {
+        await using var rig = await Rig.StartAsync(maySleep: false);
+        var id = TransactionId.Parse("gift");
+        Assert.True(Metadata.TryCreate([new("name", "Lovelace")], out var name, out _));
+        Assert.True(Metadata.TryCreate([new("state", "checked")], out var state, out _));
+        await rig.Server.SubmitOneAsync(Pay("gift", "world", "a", 1) with { Metadata = name });
+        await Simulated.AdvanceAsync(Soon);
+        rig.Store[1].BeforeWrite = (_, _, _) => throw new StoreException("Read-only.");
+
+        Assert.Equal([1], (await rig.Server.EraseMetadataAsync(Bank, new(id), default))!.MissingAcceptors);
+        if (restarts)
+        {
+            await rig.RestartAsync();
+        }
+
+        Assert.Null((await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state));
+        Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+    }
+
+    [Theory]
     [InlineData("nothing")]
     [InlineData("sleep")]
     [InlineData("a crash")]

@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
 using static Synod.Engine.Tests.Machine;
 using Synod.Ledger;
 using Synod.Storage.Memory;
@@ -172,6 +173,81 @@ public class ErasureTests
         Assert.All(all, erasure => Assert.Equal((1, 0), (erasure!.Entries, erasure.MissingAcceptors.Count)));
         Assert.Empty(Finds(machine, "Zoe Quill"));
     }
+
+    [Fact]
+    public async Task A_standby_drops_the_erased_search_terms_and_keeps_later_ones()
+    {
+        await using var machine = new Machine(3);
+        var server = await StartAsync(machine);
+        var index = new FaultyShardIndex();
+        var standby = StandbyOn(machine, index);
+        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("from", "Charles")));
+        await standby.CatchUpAsync(default);
+        await standby.Chain.Index.DrainAsync();
+        Assert.True(await HasTermAsync(index, "note", "flowers"));
+
+        await EraseAsync(server, Gift);
+        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")));
+        await standby.CatchUpAsync(default);
+
+        Assert.False(await HasTermAsync(index, "note", "flowers"));
+        Assert.False(await HasTermAsync(index, "from", "Charles"));
+        Assert.True(await HasTermAsync(index, "note", "checked"));
+    }
+
+    [Fact]
+    public async Task A_standby_that_stops_before_it_has_dropped_the_terms_does_so_at_its_next_start()
+    {
+        await using var machine = new Machine(3);
+        var server = await StartAsync(machine);
+        var index = new FaultyShardIndex { BeforeTermScan = () => throw new StoreException("The disk is full.") };
+        var standby = StandbyOn(machine, index);
+        await standby.CatchUpAsync(default);
+        await EraseAsync(server, Gift);
+        await Assert.ThrowsAsync<StoreException>(() => standby.CatchUpAsync(default));
+        await standby.EndAsync();
+        Assert.True(await HasTermAsync(index, "note", "flowers"));
+
+        index.BeforeTermScan = () => { };
+        await StandbyOn(machine, index).CatchUpAsync(default);
+
+        Assert.False(await HasTermAsync(index, "note", "flowers"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_rebuilt_index_lacks_erased_terms_and_is_scanned_only_if_a_vote_had_them(bool isIncomplete)
+    {
+        await using var machine = new Machine();
+        var server = await StartAsync(machine);
+        if (isIncomplete)
+        {
+            machine.Stores[0].BeforeWrite = (shard, slot, _) =>
+                machine.Stores[0].Peek(shard, slot.Number)?.Vote is null ? Task.CompletedTask : throw new StoreException("away");
+            await Assert.ThrowsAsync<OutcomeUnknownException>(() => EraseAsync(server, Gift));
+            machine.Stores[0].BeforeWrite = (_, _, _) => Task.CompletedTask;
+        }
+        else
+        {
+            await EraseAsync(server, Gift);
+        }
+
+        await server.DisposeAsync();
+        var scans = 0;
+        machine.Index = new FaultyShardIndex { BeforeTermScan = () => scans++ };
+        await FindAdaAsync(await machine.StartAsync());
+
+        Assert.False(await HasTermAsync(machine.Index, "note", "flowers"));
+        Assert.Equal(isIncomplete ? 1 : 0, scans);
+    }
+
+    private static ShardStandby StandbyOn(Machine machine, IShardIndex index) => new(
+        BankShard, new ShardPorts(StoreAcceptors.Fixed(machine.Stores), index, machine.Signer, new SeededEntropy(9), machine.Time),
+        machine.Options, NullLogger.Instance);
+
+    private static async Task<bool> HasTermAsync(FaultyShardIndex index, string key, string value) =>
+        await index.FindEntriesAsync(BankShard, SearchTerm.Of(KeyValuePair.Create(key, value)), 1_000, 1, default) is { Entries: [_] };
 
     private static async Task<LocalLedgers> StartAsync(Machine machine, int shards = 1)
     {

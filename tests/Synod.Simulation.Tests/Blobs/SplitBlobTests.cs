@@ -35,7 +35,7 @@ public sealed class SplitBlobTests
         Assert.NotEmpty(Contents.With(erased[1..]));
 
         await index.EraseTermsAsync(Shard, erased[..1], default);
-        await index.EraseOtherTermsAsync(Shard, new(ShopChain.IdOf(200), TransactionFactKind.Created, 200), [new("ref 200")], default);
+        await index.EraseOtherTermsAsync(Shard, [new(ShopChain.IdOf(200), 200, [new("ref 200")])], default);
 
         Assert.Empty(Contents.With(erased));
         await RequireIdsAsync(index);

@@ -25,6 +25,9 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
 
     public Action<ShardKey> OnDrop { get; set; } = _ => { };
 
+    /// <summary>Called before a scan for the search terms of erased metadata.</summary>
+    public Action BeforeTermScan { get; set; } = () => { };
+
     public Action BeforeBlockOfEntry { get; set; } = () => { };
 
     /// <summary>Called with the number of accounts before their totals are looked up.</summary>
@@ -79,6 +82,12 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
         IsOlder
             ? new(new FoundEntries([], before))
             : CountAsync(_rows.FindEntriesAsync(shard, term, before, limit, cancellationToken), found => found.Entries.Count);
+
+    public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken)
+    {
+        BeforeTermScan();
+        return _rows.EraseOtherTermsAsync(shard, kept, cancellationToken);
+    }
 
     public ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken) =>

@@ -44,6 +44,23 @@ public sealed class ErasedTermTests : IDisposable
         Assert.True(IsInFiles(again, Own(2), 2));
     }
 
+    [Fact]
+    public async Task A_scan_erases_the_terms_that_are_not_kept_from_runs_and_memory()
+    {
+        const ulong Kept = 100;
+        ulong[] erased = [0, 1, 150, (Blocks * PerBlock) - 1];
+        await using (var index = Open())
+        {
+            await AppendAsync(index, 0, Blocks);
+            var none = erased.Select(entry => new KeptTerms(IdOf(entry), entry, []));
+            await index.EraseOtherTermsAsync(Sample.Shard, [.. none, new(IdOf(Kept), Kept, [Common, Own(Kept)])], default);
+        }
+
+        await using var again = Open();
+        await RequireAsync(again, [.. Enumerable.Range(0, Blocks * PerBlock).Select(entry => (ulong)entry).Except(erased)]);
+        Assert.DoesNotContain(erased, entry => IsInFiles(again, Common, entry) || IsInFiles(again, Own(entry), entry));
+    }
+
     private static SearchTerm Term(string key, string value) => SearchTerm.Of(KeyValuePair.Create(key, value));
 
     private static SearchTerm Own(ulong entry) => Term("name", $"Ada {entry}");

@@ -111,6 +111,13 @@ public interface IShardIndex
     ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken) => default;
 
     /// <summary>
+    /// Permanently erases search terms whose texts are no longer known: all terms of some transactions, except the listed ones. It scans
+    /// the index once for all of them, which may take long.
+    /// </summary>
+    /// <exception cref="StoreException">Some of the terms may remain.</exception>
+    ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken) => default;
+
+    /// <summary>
     /// Reads up to <paramref name="limit"/> lines of an account's statement, newest first. Only entries before tree position
     /// <paramref name="before"/> are included.
     /// </summary>

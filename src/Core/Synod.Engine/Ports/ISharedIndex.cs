@@ -28,17 +28,6 @@ public interface ISharedIndex : IShardIndex
     /// </summary>
     void SetRole(ShardKey shard, bool isStandby);
 
-    /// <summary>
-    /// Permanently erases a transaction's search terms when their texts are no longer known. It has to scan the index for the terms, which
-    /// may take long.
-    /// </summary>
-    /// <param name="creation">The transaction's id and entry.</param>
-    /// <param name="kept">The transaction's terms to keep. All its other terms are erased.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="StoreException">Some of the terms may remain.</exception>
-    ValueTask EraseOtherTermsAsync(
-        ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept, CancellationToken cancellationToken);
-
     /// <summary>Returns what this process last learned about a shard's index in blob storage. It sends no request.</summary>
     SharedShard StateOf(ShardKey shard);
 

@@ -99,6 +99,17 @@ internal sealed partial class ShardIncarnation
         var left = _chain.Index.IsShared && owner.Transaction is { } id
             ? await EraseWithSharedIndexAsync(id, entries)
             : await EraseEntriesAsync(entries);
+        await NoteMissedAsync(left);
+
+        // Force a new block, so that responses from before the erasure become outdated. Such a response may still have the metadata, and
+        // counts as current for as long as the block that it names is the newest.
+        await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
+        return left;
+    }
+
+    /// <returns>False if this store keeps no notes, so that only another erasure reaches the missed acceptors.</returns>
+    private async ValueTask<bool> NoteMissedAsync(Unerased left)
+    {
         var notes = new ErasureNotes(_acceptors.Store, _ports.Time);
         int[] missed = [.. left.Missing.Union(left.Retired.Keys)];
         foreach (var block in left.Blocks)
@@ -106,10 +117,7 @@ internal sealed partial class ShardIncarnation
             await notes.AddAsync(Key, block.Height, block.Positions, missed, _ports.Entropy, CancellationToken.None);
         }
 
-        // Force a new block, so that responses from before the erasure become outdated. Such a response may still have the metadata, and
-        // counts as current for as long as the block that it names is the newest.
-        await ConfirmByRoleAsync(new Timestamp(Read(s => s.HeadTimestamp).Microseconds + 1), CancellationToken.None);
-        return left;
+        return notes.AreKept;
     }
 
     /// <summary>
@@ -131,7 +139,7 @@ internal sealed partial class ShardIncarnation
             var creation = (await _reads.PlaceOfAsync(id, CancellationToken.None))!.Creation;
             var transaction = (TransactionEntry)(await _blocks.OfEntryAsync(creation, CancellationToken.None)).Entry(creation);
             await _chain.Index.EraseOtherTermsAsync(
-                Key, new TransactionFact(id, TransactionFactKind.Created, creation), IndexEntries.LastingTermsOf(transaction));
+                Key, [new KeptTerms(id, creation, IndexEntries.LastingTermsOf(transaction))], CancellationToken.None);
         }
 
         _entriesWithErasedTerms.UnionWith(entries);
@@ -139,7 +147,7 @@ internal sealed partial class ShardIncarnation
     }
 
     /// <summary>Applies to this store an erasure that is recorded in a block from a read replica's source or from a consortium.</summary>
-    /// <returns>False if an acceptor may still have some of the metadata.</returns>
+    /// <returns>False if an acceptor may still have some of the metadata, and the erasure does not complete by itself.</returns>
     internal async ValueTask<bool> TryRepeatErasureAsync(MetadataErased erased)
     {
         // Erase only entries that belong to the named account or transaction: a faulty consortium member could list the entries of others.
@@ -152,7 +160,9 @@ internal sealed partial class ShardIncarnation
             }
         }
 
-        return await EraseEntriesAsync(entries) is { Missing.Count: 0 };
+        var left = await EraseEntriesAsync(entries);
+        var isNoted = await NoteMissedAsync(left);
+        return isNoted || left.Missing.Count == 0;
     }
 
     private async ValueTask<Unerased> EraseEntriesAsync(IReadOnlyList<ulong> entries)
@@ -179,7 +189,13 @@ internal sealed partial class ShardIncarnation
             block.Key.Height, block.Key.Hash, Read(state => _acceptors.NamedIn(state, block.Key.FirstIndex)), block.Value))];
         try
         {
-            return await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => ProposerIds.Draw(_ports.Entropy));
+            var left = await VoteErasure.EraseEverywhereAsync(Key, _acceptors, erased, () => ProposerIds.Draw(_ports.Entropy));
+            foreach (var block in left.Missing.Count > 0 ? erased : [])
+            {
+                _blocks.Hide(block.Height, block.Positions);
+            }
+
+            return left;
         }
         finally
         {

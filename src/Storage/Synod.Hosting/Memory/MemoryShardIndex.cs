@@ -90,6 +90,20 @@ public sealed class MemoryShardIndex : IShardIndex, ILateCheckpoints
     }
 
     /// <inheritdoc/>
+    public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            foreach (var (term, entries) in Of(shard, cancellationToken).Terms)
+            {
+                entries.RemoveAll(index => kept.Any(one => one.Creation == index && !one.Terms.Contains(term)));
+            }
+        }
+
+        return default;
+    }
+
+    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<StatementLine>> StatementAsync(
         ShardKey shard, AccountRef account, ulong before, int limit, CancellationToken cancellationToken) =>
         Read(Of(shard, cancellationToken), r =>

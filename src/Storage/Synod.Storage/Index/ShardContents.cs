@@ -20,6 +20,7 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
 
     private readonly ReaderWriterLockSlim _lock = new();
     private readonly SemaphoreSlim _writing = new(1, 1);
+    private readonly SipKey _key = key;
     private readonly FactCheck _newFacts = new(key, isInBlobs);
     private bool _closed;
     private volatile string? _flushFailure;
@@ -238,6 +239,12 @@ internal abstract class ShardContents(SipKey key, bool isInBlobs, MemtableBudget
 
     protected FactRecord[] RecordsOf(IEnumerable<TermFact> terms) => [.. terms.Select(fact =>
         FactRecord.Of(Terms.KeyOf(fact.Term, TermRecords.PartOf(fact.Index)), TransactionFactKind.Created, fact.Index))];
+
+    protected OtherTerms OtherThan(IReadOnlyList<KeptTerms> kept) => new(
+    [
+        .. kept.Select(one => FactRecord.Of(IdKey.Of(_key, one.Id), TransactionFactKind.Created, one.Creation)),
+        .. RecordsOf(kept.SelectMany(one => one.Terms, (one, term) => new TermFact(term, one.Creation))),
+    ]);
 
     protected T Read<T>(Func<T> read)
     {

@@ -14,6 +14,9 @@ internal sealed partial class ChosenBlocks(
     private readonly CachedBlocks _cached = new(cache, time);
     private readonly BlockOutlines _outlines = new(cache.Outlines);
 
+    // Guarded by _lock. By a block's height, the positions in it whose erased metadata an acceptor may still have.
+    private readonly Dictionary<ulong, HashSet<int>> _hidden = [];
+
     /// <summary>Returns the block at a height; null if the index has no block there.</summary>
     /// <exception cref="CorruptRecordException">No acceptor has the block that the index names.</exception>
     public async ValueTask<ReadBlock?> AtAsync(ulong height, CancellationToken cancellationToken)
@@ -98,6 +101,17 @@ internal sealed partial class ChosenBlocks(
         }
     }
 
+    /// <summary>
+    /// Leaves the metadata of some entries out of a block, whichever acceptor it is read from. Call <see cref="Forget"/> afterwards.
+    /// </summary>
+    public void Hide(ulong height, IEnumerable<int> positions)
+    {
+        lock (_lock)
+        {
+            _hidden[height] = [.. _hidden.GetValueOrDefault(height) ?? [], .. positions];
+        }
+    }
+
     private static bool IsChosen(Vote vote, BlockRow row) => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == row.Hash;
 
     private async ValueTask<BlockRow> RowOfAsync(ulong entry, CancellationToken cancellationToken) =>
@@ -145,6 +159,14 @@ internal sealed partial class ChosenBlocks(
         }
     }
 
+    private HashSet<int>? FindHidden(ulong height)
+    {
+        lock (_lock)
+        {
+            return _hidden.GetValueOrDefault(height);
+        }
+    }
+
     private ReadBlock Keep(BlockRow row, Vote vote, int generation, int rangeLength)
     {
         // The block's header was verified against the row's hash. The row's other fields are unverified, so compare them with the header.
@@ -155,7 +177,8 @@ internal sealed partial class ChosenBlocks(
                 $"The index's row of block {row.Height} of {shard} contradicts that block. The index is derived data: rebuild it.");
         }
 
-        var block = new ReadBlock(row, vote.Value, StoredBlock.Read(vote.Value)) { RangeLength = rangeLength };
+        var bytes = FindHidden(row.Height) is { } hidden ? BlockErasure.Without(vote.Value, hidden) : vote.Value;
+        var block = new ReadBlock(row, bytes, StoredBlock.Read(bytes)) { RangeLength = rangeLength };
         if (_cached.TryAdd(block, generation))
         {
             _outlines.Add(block);

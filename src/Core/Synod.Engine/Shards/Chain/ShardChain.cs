@@ -310,7 +310,7 @@ internal sealed partial class ShardChain(
             stop.ThrowIfCancellationRequested();
             var successor = next is null ? null : Quorum.FindChosen(next);
             var draft = hashed is null ? _state.Replay(BlockCodec.Decode(vote.Value)) : _state.Replay(hashed);
-            await CommitAsync(draft, null, successor?.Value, cancellationToken);
+            await CommitReplayedAsync(draft, successor?.Value, cancellationToken);
             return true;
         }
     }
@@ -334,7 +334,7 @@ internal sealed partial class ShardChain(
     /// Executes and applies a chosen block. <paramref name="next"/> is the following block, if that is known to be chosen.
     /// </summary>
     public async ValueTask ApplyAsync(ReadOnlyMemory<byte> value, ReadOnlyMemory<byte>? next, CancellationToken cancellationToken) =>
-        await CommitAsync(_state.Replay(BlockCodec.Decode(value)), null, next, cancellationToken);
+        await CommitReplayedAsync(_state.Replay(BlockCodec.Decode(value)), next, cancellationToken);
 
     /// <summary>
     /// Applies a chosen block to the state, and appends it to the index in the background. The append is queued first, so reads find every
@@ -451,7 +451,7 @@ internal sealed partial class ShardChain(
         var entries = _state.TreeSize - _snapshot.TreeSize;
         var isDue = options.SleepAfter is null && !index.HasCostlySnapshots
             ? entries > 0
-            : blocks >= BlocksWorthSnapshot || entries >= EntriesWorthSnapshot || SnapshotTrouble is not null;
+            : blocks >= BlocksWorthSnapshot || entries >= EntriesWorthSnapshot || SnapshotTrouble is not null || HasErasureAfterSnapshot;
         if (isDue && !_state.Stage.HasEnded)
         {
             await BeginSnapshotAsync(cancellationToken);
@@ -566,6 +566,12 @@ internal sealed partial class ShardChain(
 
     private async ValueTask BeginSnapshotAsync(CancellationToken cancellationToken)
     {
+        // A start replays only the blocks after the snapshot, and would miss these erasures.
+        if (_replayed is { ArePending: true })
+        {
+            return;
+        }
+
         // Set even if the snapshot fails, so that the next try is a full interval away, not at the next block.
         _snapshot = (_state.Height, _state.TreeSize);
         await _snapshots.BeginAsync(_state, Index, cancellationToken);

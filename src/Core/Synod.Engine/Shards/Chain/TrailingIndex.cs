@@ -253,14 +253,11 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await WriteAsync(() => index.EraseTermsAsync(shard, terms, cancellationToken));
     }
 
-    /// <summary>
-    /// Calls <see cref="ISharedIndex.EraseOtherTermsAsync"/> to remove a transaction's search terms other than <paramref name="kept"/>. The
-    /// index must be a shared one (<see cref="IsShared"/>).
-    /// </summary>
-    public async ValueTask EraseOtherTermsAsync(ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept)
+    /// <inheritdoc/>
+    public async ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken)
     {
         await DrainAsync();
-        await WriteAsync(() => ((ISharedIndex)index).EraseOtherTermsAsync(shard, creation, kept, CancellationToken.None));
+        await WriteAsync(() => index.EraseOtherTermsAsync(shard, kept, cancellationToken));
     }
 
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)

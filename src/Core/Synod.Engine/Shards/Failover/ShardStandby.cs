@@ -195,6 +195,8 @@ public sealed partial class ShardStandby
                     _expectsGroups = false;
                 }
             }
+
+            await Chain.RepeatErasuresAsync(_ports.Cache, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

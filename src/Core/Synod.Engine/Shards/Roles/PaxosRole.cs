@@ -126,6 +126,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         await _guard.CheckAsync(_chain.State, cancellationToken);
         _chain.CheckSigner();
         RequireSigner();
+        await _chain.RepeatErasuresAsync(_ports.Cache, cancellationToken);
+        await HideUnerasedMetadataAsync(cancellationToken);
         ForgetErasedMetadata();
         await ResolveInDoubtAsync(cancellationToken);
         LookForRival();
@@ -199,6 +201,30 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
         static ChangeSetting SettingFor(MetadataErased record, BlockDraft draft) =>
             new(MetadataErased.SettingName, record.ToText(), draft.FindSetting(MetadataErased.SettingName)?.Position);
+    }
+
+    // An acceptor that has missed an earlier leader's erasure still returns the metadata.
+    private async ValueTask HideUnerasedMetadataAsync(CancellationToken cancellationToken)
+    {
+        if (!_chain.State.Settings.ContainsKey(MetadataErased.SettingName))
+        {
+            return;
+        }
+
+        try
+        {
+            foreach (var (_, missed) in await new ErasureNotes(_acceptors.Store, _ports.Time).ReadAsync(cancellationToken))
+            {
+                if (missed?.Ledger == Key.Ledger.Value && missed.Shard == Key.Number)
+                {
+                    _blocks.Hide(missed.Slot, missed.Positions);
+                }
+            }
+        }
+        catch (NoQuorumException)
+        {
+            // The notes are in other tables than the votes, and payments must not depend on those.
+        }
     }
 
     private void ForgetErasedMetadata()

@@ -11,13 +11,11 @@ internal sealed partial class BlobShard
         return EraseAsync(_ => Task.FromResult(erased));
     }
 
-    /// <summary>Erases all search terms of a transaction, except some. It reads each run that covers the transaction's entry.</summary>
+    /// <summary>Erases the search terms of transactions, except some. It reads each run that covers one of their entries.</summary>
     /// <exception cref="StoreException">Some may be left.</exception>
-    public async Task EraseOtherTermsAsync(TransactionFact creation, IReadOnlyList<SearchTerm> kept)
+    public async Task EraseOtherTermsAsync(IReadOnlyList<KeptTerms> kept)
     {
-        // The record of a term differs from that of the transaction's id only in its key.
-        var ofId = FactRecord.Of(IdKey.Of(_blobs.HashKey, creation.Id), creation.Kind, creation.Index);
-        FactRecord[] lasting = [ofId, .. RecordsOf(kept.Select(term => new TermFact(term, creation.Index)))];
+        var others = OtherThan(kept);
         var scanned = new Dictionary<ulong, FactRecord[]>();
 
         // The scan may take long, so it comes before the turn. With the turn, only newer runs are left to read.
@@ -34,29 +32,26 @@ internal sealed partial class BlobShard
 
         async Task<FactRecord[]> ScanAsync(RunFile run) => scanned.TryGetValue(run.File.Seed, out var found)
             ? found
-            : scanned[run.File.Seed] = [.. (await FindSameValueAsync(run, ofId)).Except(lasting)];
+            : scanned[run.File.Seed] = [.. await FindInAsync(run, others)];
     }
 
-    private static async Task<List<FactRecord>> FindSameValueAsync(RunFile run, FactRecord sample)
+    private static async Task<List<FactRecord>> FindInAsync(RunFile run, OtherTerms others)
     {
-        if (!run.Shape.HasTerms || !run.Overlaps(sample.Position, sample.Position + 1))
+        var pages = others.PagesOf(run);
+        if (pages == 0)
         {
             return [];
         }
 
         using var loader = new PageLoader();
         var found = new List<FactRecord>();
-        var bytes = new byte[RunPage.Bytes];
         var page = 0L;
         return await loader.ScanAsync(() =>
         {
             // After a missing page, the next call continues there.
-            for (; page < RunPage.RecordPages(run.Records); page++)
+            for (; page < pages; page++)
             {
-                run.ReadPages(page, bytes);
-                found.AddRange(Enumerable.Range(0, RunPage.RecordsOn(page, run.Records))
-                    .Select(at => RunPage.Record(bytes, at)).Where(record => record.Value == sample.Value)
-                    .Select(record => record with { Key = run.Shape.Original(record.Key) }));
+                others.Find(run, page, found);
             }
 
             return found;

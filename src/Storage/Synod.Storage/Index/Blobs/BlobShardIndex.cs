@@ -159,9 +159,8 @@ public sealed partial class BlobShardIndex : ISharedIndex, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public ValueTask EraseOtherTermsAsync(
-        ShardKey shard, TransactionFact creation, IReadOnlyList<SearchTerm> kept, CancellationToken cancellationToken) =>
-        ChangeAsync(shard, held => held.EraseOtherTermsAsync(creation, kept), cancellationToken);
+    public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken) =>
+        ChangeAsync(shard, held => held.EraseOtherTermsAsync(kept), cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<StatementLine>> StatementAsync(

@@ -159,23 +159,29 @@ internal sealed partial class ShardSegments : ShardContents
     /// <exception cref="StoreException">The disk failed.</exception>
     public async ValueTask EraseTermsAsync(IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
-        var erased = RecordsOf(terms);
         using var writing = await BeginWriteAsync(cancellationToken);
-        if (Facts.Runs.Merging.Any(run => erased.Any(run.MayHave)))
+        await EraseAsync(RecordsOf(terms));
+    }
+
+    /// <summary>Erases the search terms of transactions, except some. The caller must hold the save lock.</summary>
+    /// <inheritdoc cref="EraseTermsAsync" path="/exception"/>
+    public async ValueTask EraseOtherTermsAsync(IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken)
+    {
+        var others = OtherThan(kept);
+        var found = new List<FactRecord>();
+        using var writing = await BeginWriteAsync(cancellationToken);
+        WriteFacts();
+        foreach (var run in Facts.Runs)
         {
-            // A merge that has read the old records would bring them back. It begins again later.
-            await Facts.Runs.StopMergeAsync();
+            var pages = others.PagesOf(run);
+            for (var page = 0L; page < pages; page++)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                others.Find(run, page, found);
+            }
         }
 
-        EndMerge(Facts.Runs);
-        WriteFacts();
-        Write(() =>
-        {
-            foreach (var run in Facts.Runs)
-            {
-                run.Erase(_directory, erased);
-            }
-        });
+        await EraseAsync([.. found]);
     }
 
     /// <summary>Adds consecutive blocks atomically, at the cost of one large block.</summary>
@@ -234,6 +240,26 @@ internal sealed partial class ShardSegments : ShardContents
         {
             await save();
         }
+    }
+
+    // The caller is the writer.
+    private async Task EraseAsync(FactRecord[] erased)
+    {
+        if (Facts.Runs.Merging.Any(run => erased.Any(run.MayHave)))
+        {
+            // A merge that has read the old records would bring them back. It begins again later.
+            await Facts.Runs.StopMergeAsync();
+        }
+
+        EndMerge(Facts.Runs);
+        WriteFacts();
+        Write(() =>
+        {
+            foreach (var run in Facts.Runs)
+            {
+                run.Erase(_directory, erased);
+            }
+        });
     }
 
     private static IndexedBlock Join(IndexedBlock[] blocks)

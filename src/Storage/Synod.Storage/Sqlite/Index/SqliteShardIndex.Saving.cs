@@ -9,6 +9,9 @@ public sealed partial class SqliteShardIndex
     /// <remarks>It gets the last block that must be durable, or null for all.</remarks>
     internal Func<(ShardKey Shard, ulong Height)?, ValueTask> BeforeSave { get; set; } = _ => default;
 
+    /// <summary>Deletes a shard from a shared index that the store had before this one. Each erasure and purge calls it.</summary>
+    internal Func<ShardKey, CancellationToken, Task> DeleteUnusedCopy { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <inheritdoc/>
     public async ValueTask<Stream?> SnapshotAsync(ShardKey shard, CancellationToken cancellationToken) =>
         (await SegmentsAsync(shard, cancellationToken)).OpenSnapshot();
@@ -60,15 +63,23 @@ public sealed partial class SqliteShardIndex
     /// <inheritdoc/>
     public async ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
-        if (terms.Count == 0)
+        await DeleteUnusedCopy(shard, cancellationToken);
+        if (terms.Count > 0)
         {
-            return;
+            await EraseAsync(shard, segments => segments.EraseTermsAsync(terms, cancellationToken), cancellationToken);
         }
+    }
 
+    /// <inheritdoc/>
+    public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken) =>
+        EraseAsync(shard, segments => segments.EraseOtherTermsAsync(kept, cancellationToken), cancellationToken);
+
+    private async ValueTask EraseAsync(ShardKey shard, Func<ShardSegments, ValueTask> erase, CancellationToken cancellationToken)
+    {
         // The input files of earlier merges may have the terms too. Saving a manifest deletes those files.
         var segments = await SegmentsAsync(shard, cancellationToken);
         using var saving = await segments.BeginSaveAsync(cancellationToken);
-        await Task.Run(() => segments.EraseTermsAsync(terms, cancellationToken).AsTask(), cancellationToken);
+        await Task.Run(() => erase(segments).AsTask(), cancellationToken);
         await SaveAsync(segments, null, cancellationToken);
     }
 

@@ -395,6 +395,7 @@ public sealed partial class SqliteShardIndex : IShardIndex, ILateCheckpoints, IA
     {
         await _shards.CloseForGoodAsync(shard, cancellationToken);
         await IndexPurge.RunAsync(_file, Segments, shard, cancellationToken);
+        await DeleteUnusedCopy(shard, cancellationToken);
     }
 
     /// <summary>Waits for running operations, saves the appended blocks, and closes all files.</summary>

@@ -75,6 +75,13 @@ public interface ITableBackend
     /// Returns the default value of <c>--index-blobs</c> for a store with these connections, or null to keep the index on the local disk.
     /// </summary>
     string? DefaultIndex(IReadOnlyList<string> connections) => null;
+
+    /// <summary>
+    /// Deletes a shard from the index that a store may have kept at a connection by default, before its processes got local ones. It skips
+    /// a service that does not answer.
+    /// </summary>
+    Task DeleteDefaultIndexAsync(string connection, string storeId, Ledger.ShardKey shard, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 }
 
 /// <summary>The nouns that messages to an operator use for one backend.</summary>

@@ -129,6 +129,12 @@ public sealed class TablesStore : Store
             IShardIndex index = inBlobs is null
                 ? IndexDirectory.Open(path, tables.StoreId, ownsIndex)
                 : await backend.Start.RunAsync(() => inBlobs.OpenAsync(tables, path, cancellationToken), cancellationToken);
+            if (index is SqliteShardIndex local)
+            {
+                local.DeleteUnusedCopy = (shard, token) =>
+                    Task.WhenAll(connections.Distinct().Select(one => backend.DeleteDefaultIndexAsync(one, tables.StoreId, shard, token)));
+            }
+
             memory.Remember(tables, signer!);
             var indexWarning = inBlobs is null ? NetworkShare.Warning(path, ownsIndex) : IndexDirectory.DeleteLeftIndex(path);
             return new TablesStore(backend, memory, tables, signer!, index, path, [keyWarning, indexWarning])
