@@ -113,6 +113,35 @@ public class SearchCostTests
         }
     }
 
+    [Fact]
+    public async Task A_later_page_of_a_rare_condition_does_not_walk_the_newer_captures()
+    {
+        const int Captures = 1_500;
+        await using var machine = new Machine { Options = Patient with { EntriesPerSearch = 100 } };
+        var server = await machine.StartWithBankAsync();
+        var pending = Pay("open", "world", "a", 2 * Captures, new PendingTerms(null));
+        await server.SubmitOneAsync(pending);
+        await SubmitAsync(server, Enumerable.Range(0, 200).Select(n => Sale($"before-{n}")));
+        await server.SubmitOneAsync(Sale("named") with { Reference = Reference.Parse("rare") });
+        var cursor = ChainPlace.Of(((CommandResult.Done)await server.SubmitOneAsync(Sale("between"))).Place);
+        for (var n = 0; n < Captures; n++)
+        {
+            await server.SubmitOneAsync(new CapturePending(TransactionId.Parse($"part-{n}"), pending.Id, [new Amount(1)]));
+        }
+
+        var blocks = 0;
+        Array.ForEach(machine.Stores, store => store.AfterRange = range =>
+        {
+            blocks += range.Count;
+            return Task.FromResult(range);
+        });
+        var search = new ListTransactions(new() { Reference = Reference.Parse("rare") }, cursor, 10, PartOf: pending.Id);
+        var page = await server.AskAsync(Bank, search, default);
+
+        Assert.Empty(page.Transactions);
+        Assert.InRange(blocks, 1, Captures / 5);
+    }
+
     private static SubmitTransaction Sale(string id, string to = "a") =>
         Pay(id, "world", to, 1) with { Metadata = Web, Reference = Common.Reference };
 

@@ -116,16 +116,8 @@ internal sealed class CandidateSources(ShardReads shard, ulong size, Cancellatio
         {
             // Each link may need a read of a block, and a page checks its time only between probes.
             var links = Math.Min(count, ChosenBlocks.ReadAhead);
-            var captures = new List<ulong>();
-            await foreach (var capture in shard.CapturesAsync(pending, reached ?? before, size, cancellationToken))
-            {
-                captures.Add(capture);
-                if (captures.Count == links)
-                {
-                    break;
-                }
-            }
-
+            var after = reached ?? (before < size ? before : null);
+            var captures = await shard.CapturesAsync(pending, after, cancellationToken).Take(links).ToListAsync(cancellationToken);
             reached = Probe.Of(captures, links).Floor;
             return new Probe(captures.FindAll(capture => capture < before), reached.Value);
         };

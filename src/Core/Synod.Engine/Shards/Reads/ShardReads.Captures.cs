@@ -10,29 +10,27 @@ internal sealed partial class ShardReads
 {
     /// <summary>Returns the positions of a pending transaction's captures (the transactions that post parts of it), newest first.</summary>
     /// <param name="pending">The transaction.</param>
-    /// <param name="before">Only entries before this position.</param>
-    /// <param name="size">The size of the tree that is read.</param>
+    /// <param name="after">
+    /// The position of an entry. If that is one of the captures, the walk continues from it. Otherwise, or if null, it begins with the
+    /// newest capture.
+    /// </param>
     /// <param name="cancellationToken">Stops the reading.</param>
     public async IAsyncEnumerable<ulong> CapturesAsync(
-        TransactionId pending, ulong before, ulong size, [EnumeratorCancellation] CancellationToken cancellationToken)
+        TransactionId pending, ulong? after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         if (await PlaceOfAsync(pending, cancellationToken) is not { } place)
         {
             yield break;
         }
 
-        // If the cursor is itself a capture of this transaction, continue from it, instead of walking back from the newest capture again.
-        var next = before < size && await EntryAtAsync(before, cancellationToken) is TransactionPosted { Additions.Capture: { } last }
+        var next = after is { } entry && await EntryAtAsync(entry, cancellationToken) is TransactionPosted { Additions.Capture: { } last }
             && last.Reservation == pending
                 ? last.Previous
                 : (await NewestChildrenAsync(place.Creation, cancellationToken))[0];
         while (next is { } index)
         {
+            yield return index;
             next = (await EntryAtAsync(index, cancellationToken)).Additions!.Capture!.Previous;
-            if (index < before)
-            {
-                yield return index;
-            }
         }
     }
 
@@ -85,7 +83,7 @@ internal sealed partial class ShardReads
 
         // The transaction has ended since. Start from its original amounts, and subtract the captures up to that size.
         Amount[] rest = [.. pending.Transfers.Select(transfer => transfer.Amount)];
-        await foreach (var capture in CapturesAsync(pending.Id, size, size, cancellationToken))
+        await foreach (var capture in CapturesAsync(pending.Id, after: null, cancellationToken).Where(capture => capture < size))
         {
             var part = ((TransactionEntry)await EntryAtAsync(capture, cancellationToken)).Transfers;
             rest = [.. rest.Zip(part, (amount, transfer) => new Amount(amount.Value - transfer.Amount.Value))];
