@@ -9,6 +9,9 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 internal sealed class EventMerge
 {
+    // Reading up to this many events in vain costs less than another call.
+    private const int FewEvents = 32;
+
     private static readonly Comparer<ChainPlace> OldestFirst = Comparer<ChainPlace>.Create((one, other) => other.CompareTo(one));
 
     private readonly LedgerShards _ledger;
@@ -27,6 +30,10 @@ internal sealed class EventMerge
 
     private int FirstAllowance => Math.Max(1, ShardReads.MaxLookedAt / _from.Length);
 
+    // One and a half times a shard's even share of the page. Events beyond the page's end are read in vain, and a shard that has a larger
+    // share is asked to continue.
+    private int FirstLimit => Math.Min(_limit, Math.Max(FewEvents, 3 * _limit / (2 * _from.Length)));
+
     private IEnumerable<int> Shards => Enumerable.Range(0, _from.Length);
 
     /// <summary>Reads the page that begins at the given position in each shard. It does not wait for new events.</summary>
@@ -40,7 +47,7 @@ internal sealed class EventMerge
         var start = _ledger.Time.GetTimestamp();
         do
         {
-            _read = await _ledger.ReadEventsAsync(_filter, _from, _limit, FirstAllowance, cancellationToken);
+            _read = await _ledger.ReadEventsAsync(_filter, _from, FirstLimit, FirstAllowance, cancellationToken);
         }
         while (_read.Length > 1 && !await TryFillAsync(start, cancellationToken));
 
