@@ -18,6 +18,9 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>The commands whose first answer is lost, so that they are sent again.</summary>
     public Func<Command, bool> IsResent { get; set; } = _ => false;
 
+    /// <summary>True to return no results for riders, as a remote shard does.</summary>
+    public bool IsSilentOnRiders { get; set; }
+
     /// <summary>While true, <see cref="KnownAmongAsync"/> fails.</summary>
     public bool IsUnavailable { get; set; }
 
@@ -89,7 +92,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
             After(command);
         }
 
-        return results;
+        return IsSilentOnRiders && validity.IsRider ? [] : results;
     }
 
     public async ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(

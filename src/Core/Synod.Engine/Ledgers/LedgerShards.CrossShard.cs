@@ -22,11 +22,11 @@ public sealed partial class LedgerShards
     /// Creates a <see cref="CrossShardTransaction"/> for each command that has accounts on several shards, keyed by the command's index.
     /// </summary>
     private async ValueTask<IReadOnlyDictionary<int, CrossShardTransaction>> FindAcrossAsync(
-        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, StepSender steps, CancellationToken cancellationToken)
     {
         var found = new SortedDictionary<int, (TransactionId Id, int Home, TransferList Transfers)>();
         var refunds = new Dictionary<int, Command>();
-        var originals = new Dictionary<TransactionId, TransactionView?>();
+        var originals = await FindOriginalsAsync(commands, routes, cancellationToken);
         for (var i = 0; i < commands.Count; i++)
         {
             if (routes[i].Answer is not null || TransactionRouter.NewId(commands[i]) is not { } id)
@@ -35,8 +35,7 @@ public sealed partial class LedgerShards
             }
 
             IReadOnlyList<Transfer>? transfers = (commands[i] as SubmitTransaction)?.Transfers;
-            if (commands[i] is ReverseTransaction reverse
-                && await RefundAsync(shards[routes[i].Shard], reverse, originals, cancellationToken) is { } refund)
+            if (commands[i] is ReverseTransaction reverse && RefundOf(reverse, originals.GetValueOrDefault(reverse.Reverses)) is { } refund)
             {
                 // Fix the refund's amounts now. The coordinator shard must decide exactly the amounts that the participants prepared, even
                 // if other refunds happen in between.
@@ -58,39 +57,66 @@ public sealed partial class LedgerShards
         var known = await _across.PriorFactsAsync([.. found.Values], cancellationToken);
         return found.ToDictionary(f => f.Key, f => new CrossShardTransaction(
             _across, refunds.GetValueOrDefault(f.Key, commands[f.Key]), f.Value.Id, shards[f.Value.Home], f.Value.Transfers,
-            new PriorFacts(routes[f.Key].IsKnown, known.LastAborts[f.Value.Id], known.Assets), validity));
+            new PriorFacts(routes[f.Key].IsKnown, known.LastAborts[f.Value.Id], known.Assets), steps));
+    }
+
+    // Reads the transactions that the commands refund. Each is read once, since that read walks all of its refunds.
+    private async ValueTask<IReadOnlyDictionary<TransactionId, TransactionView>> FindOriginalsAsync(
+        IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, CancellationToken cancellationToken)
+    {
+        if (!commands.Any(command => command is ReverseTransaction))
+        {
+            return ImmutableDictionary<TransactionId, TransactionView>.Empty;
+        }
+
+        var found = await Task.WhenAll(
+            from i in Enumerable.Range(0, commands.Count)
+            where routes[i].Answer is null && commands[i] is ReverseTransaction
+            group ((ReverseTransaction)commands[i]).Reverses by routes[i].Shard into home
+            from ids in home.Distinct().Chunk(FindOriginals.MaxIds)
+            select shards[home.Key].AskAsync(new FindOriginals(ids), cancellationToken).AsTask());
+        return found.SelectMany(list => list.Transactions).ToDictionary(view => view.Creation.Id);
     }
 
     // Computes the transfers of a refund from its original. Returns null if the original is missing or not posted, or if nothing or too
     // little is left to refund. The coordinator shard then reports the reason.
-    private static async ValueTask<Refund?> RefundAsync(
-        IShard home, ReverseTransaction reverse, Dictionary<TransactionId, TransactionView?> originals, CancellationToken cancellationToken)
+    private static Refund? RefundOf(ReverseTransaction reverse, TransactionView? original) =>
+        original is not null && Reversal.PostedBy(original.Creation, original.Resolution) is { } posted
+            ? Refund.After(posted, original.RefundedAmounts, reverse.Amounts)
+            : null;
+
+    /// <summary>Runs the cross-shard transactions of some commands, and puts each result at its command's index.</summary>
+    private async Task RunAcrossAsync(
+        IReadOnlyList<Command> commands, IReadOnlyDictionary<int, CrossShardTransaction> across, StepSender steps, CommandResult[] results)
     {
-        // Each original is read once, since that read walks all of its refunds.
-        if (!originals.TryGetValue(reverse.Reverses, out var known))
+        var answers = await TransactionRounds.RunAsync(steps, [.. across.Values]);
+        var ended = across.Zip(answers, (one, answer) => (Index: one.Key, one.Value.Home, Answer: answer)).ToArray();
+        foreach (var ofHome in ended.GroupBy(one => one.Home))
         {
-            known = await home.FindTransactionAsync(reverse.Reverses, ReadConsistency.Local, cancellationToken);
-            originals.Add(reverse.Reverses, known);
+            _across.Follower.Follow(ofHome.Key, ofHome.Select(one => (commands[one.Index], one.Answer)));
         }
 
-        return known is not null && Reversal.PostedBy(known.Creation, known.Resolution) is { } posted
-            ? Refund.After(posted, known.RefundedAmounts, reverse.Amounts)
-            : null;
+        await Task.WhenAll(ended.Select(async one => results[one.Index] = (commands[one.Index], one.Answer) switch
+        {
+            (ReverseTransaction { Amounts: null } rest, CommandResult.Refused { Why.Code: RefusalCode.AmountExceedsOriginal }) =>
+                await RefundAgainAsync(one.Home, rest, steps.Validity),
+            _ => one.Answer,
+        }));
     }
 
-    private async Task<CommandResult> RunAsync(CrossShardTransaction transaction, Command command)
+    // The command asked to refund the whole remainder, but another refund has changed that remainder meanwhile. So try again with the new
+    // amounts.
+    private async Task<CommandResult> RefundAgainAsync(IShard home, ReverseTransaction rest, Validity validity)
     {
-        var result = await transaction.RunAsync();
-        var home = transaction.Home;
-        var validity = transaction.Validity;
-        _across.Follower.Follow(home, [(command, result)]);
-
-        // The command asked to refund the whole remainder, but another refund has changed that remainder meanwhile. So try again with the
-        // new amounts.
-        return command is ReverseTransaction { Amounts: null }
-            && result is CommandResult.Refused { Why.Code: RefusalCode.AmountExceedsOriginal }
-                ? await RunAcrossAsync(home, command, validity) ?? (await home.SubmitAsync([command], validity, CancellationToken.None))[0]
-                : result;
+        try
+        {
+            return await RunAcrossAsync(home, rest, validity) ?? (await home.SubmitAsync([rest], validity, CancellationToken.None))[0];
+        }
+        catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
+        {
+            // Other commands of the batch may have taken effect, so only this one fails.
+            return ServiceAnswer.NotExecuted(e);
+        }
     }
 
     /// <summary>
@@ -119,8 +145,16 @@ public sealed partial class LedgerShards
 
     private async Task<CommandResult?> RunAcrossAsync(IShard home, Command command, Validity validity)
     {
-        var across = await FindAcrossAsync([command], [new Route(home.Key.Number, IsKnown: true)], validity, CancellationToken.None);
-        return across.TryGetValue(0, out var transaction) ? await RunAsync(transaction, command) : null;
+        var steps = new StepSender(validity);
+        var across = await FindAcrossAsync([command], [new Route(home.Key.Number, IsKnown: true)], steps, CancellationToken.None);
+        if (across.Count == 0)
+        {
+            return null;
+        }
+
+        var results = new CommandResult[1];
+        await RunAcrossAsync([command], across, steps, results);
+        return results[0];
     }
 
     /// <summary>

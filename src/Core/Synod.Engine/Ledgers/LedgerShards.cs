@@ -215,10 +215,11 @@ public sealed partial class LedgerShards(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         var (routes, ids) = await _router.RouteAsync(commands, cancellationToken);
+        var steps = new StepSender(ids?.Validity ?? default);
         IReadOnlyDictionary<int, CrossShardTransaction> across;
         try
         {
-            across = await FindAcrossAsync(commands, routes, ids?.Validity ?? default, cancellationToken);
+            across = await FindAcrossAsync(commands, routes, steps, cancellationToken);
         }
         catch
         {
@@ -232,7 +233,7 @@ public sealed partial class LedgerShards(
         }
 
         var hasWaited = new bool[commands.Count];
-        var results = await RunAsync(commands, routes, ids, across, hasWaited).WaitAsync(cancellationToken);
+        var results = await RunAsync(commands, routes, ids, across, steps, hasWaited).WaitAsync(cancellationToken);
         return (results, BatchOrder.FindOvertaken(commands, results, i => across.ContainsKey(i) || hasWaited[i]));
     }
 
@@ -240,7 +241,7 @@ public sealed partial class LedgerShards(
     // up.
     private async Task<CommandResult[]> RunAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, ClaimedIds? ids,
-        IReadOnlyDictionary<int, CrossShardTransaction> across, bool[] hasWaited)
+        IReadOnlyDictionary<int, CrossShardTransaction> across, StepSender steps, bool[] hasWaited)
     {
         var results = new CommandResult[commands.Count];
         var routed = new List<int>?[shards.Count];
@@ -259,7 +260,7 @@ public sealed partial class LedgerShards(
         await Task.WhenAll(Enumerable.Range(0, shards.Count)
             .Where(shard => routed[shard] is not null)
             .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.Validity ?? default, results, hasWaited))
-            .Concat(across.Select(async a => results[a.Key] = await RunAsync(a.Value, commands[a.Key]))));
+            .Append(RunAcrossAsync(commands, across, steps, results)));
         if (ids is not null)
         {
             await ids.ReleaseAsync(results);

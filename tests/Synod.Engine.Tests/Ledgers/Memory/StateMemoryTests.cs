@@ -90,6 +90,39 @@ public sealed class StateMemoryTests
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(posted));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_batch_across_shards_takes_as_many_reservations_as_fit_one_by_one(bool isColumnar)
+    {
+        var alone = await CountAcceptedAsync(inABatch: 1);
+
+        Assert.InRange(alone, 10, Batch / 2);
+        Assert.Equal(alone, await CountAcceptedAsync(inABatch: Batch));
+
+        async Task<int> CountAcceptedAsync(int inABatch)
+        {
+            await using var machine = new Machine { Options = Small };
+            var server = await StartAsync(machine, shards: 4);
+
+            // Another ledger leaves the bank less room than the batch's legs take.
+            var taken = (long)((1 - server.StateMemory.Share) * (2 << 20)) - (96 << 10);
+            new CountedState(server.StateMemory, new ShardKey(Other, 1)) { IsLoading = false }.Count(new StateSize(taken, 0, 0, 0));
+            var payee = "abcd".First(name => ShardOf($"{name}") != ShardOf("world"));
+            var results = new List<CommandResult>();
+            var orders = Enumerable.Range(100, Batch).Select(n => Pay($"r{n}", "world", $"{payee}", 2, new PendingTerms(null)));
+            foreach (var some in orders.Chunk(inABatch))
+            {
+                results.AddRange(await server.SubmitAsync(Bank, isColumnar ? BulkTransactions.ToBatch(some) : some, default));
+            }
+
+            Assert.All(results.SkipWhile(result => result is CommandResult.Done), AssertFull);
+            return results.Count(result => result is CommandResult.Done);
+        }
+
+        static int ShardOf(string account) => Placement.ShardOf(AccountId.Parse(account), 4);
+    }
+
     [Fact]
     public async Task An_atomic_batch_beyond_the_limit_adds_nothing_and_a_chart_opens_no_account()
     {

@@ -1,5 +1,4 @@
 using Synod.Engine.Ports;
-using Synod.Engine.Shards;
 
 namespace Synod.Engine.Ledgers;
 
@@ -41,27 +40,31 @@ internal sealed partial class CrossShardBatch
     private async Task RunWithFactsAsync(
         int[] rows, Dictionary<TransactionId, int> lastAborts, Dictionary<AccountId, Asset> assets, Validity validity)
     {
-        await Task.WhenAll(rows
-            .GroupBy(row => (_rows[row].Home, IsAsked: _batch.IsKnown(_rows[row].Number) || RefusalOf(row) is not null))
-            .Select(group => RunAllAsync(_ledger.Shards[group.Key.Home], [.. group], group.Key.IsAsked)));
+        var steps = new StepSender(validity);
+        await Task.WhenAll(rows.GroupBy(HomeToAsk).Select(async group =>
+        {
+            int[] open = group.Key is { } home
+                ? await AnswerDecidedOrRefusedAsync(_ledger.Shards[home], [.. group], RefusalOf, validity)
+                : [.. group];
+            var results = await TransactionRounds.RunAsync(steps, Array.ConvertAll(open, Create));
+            foreach (var (row, result) in open.Zip(results))
+            {
+                _results.TryAnswer(_rows[row].Number, new Answer(result));
+            }
+        }));
 
         Refusal? RefusalOf(int row) => CrossShardTransaction.RefusalOfAssets(TransactionOf(row).Transfers, assets);
 
-        async Task RunAllAsync(IShard home, int[] own, bool isAsked)
-        {
-            var open = isAsked ? await AnswerDecidedOrRefusedAsync(home, own, RefusalOf, validity) : own;
-            await Task.WhenAll(open.Select(row => RunOneAsync(home, row)));
-        }
+        int? HomeToAsk(int row) => _batch.IsKnown(_rows[row].Number) || RefusalOf(row) is not null ? _rows[row].Home : null;
 
-        async Task RunOneAsync(IShard home, int row)
+        CrossShardTransaction Create(int row)
         {
             // A transaction that leaves the batch to run individually keeps its attempt number. If that attempt was aborted meanwhile,
             // another client may already have received a refusal, so a newer attempt must not start silently.
             var command = TransactionOf(row);
             var before = new PriorFacts(IsKnown: false, _rows[row].Attempt > 0 ? _rows[row].Attempt - 1 : lastAborts[command.Id], assets);
-            var transaction = new CrossShardTransaction(
-                _ledger, command, command.Id, home, new TransferList(command.Transfers), before, validity);
-            _results.TryAnswer(_rows[row].Number, new Answer(await transaction.RunAsync()));
+            return new CrossShardTransaction(
+                _ledger, command, command.Id, _ledger.Shards[_rows[row].Home], new TransferList(command.Transfers), before, steps);
         }
     }
 }

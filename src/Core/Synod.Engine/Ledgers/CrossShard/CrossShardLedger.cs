@@ -168,26 +168,24 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// Starts committing or releasing legs (the shards' parts of cross-shard transactions) in the background. A failure of a shard or store
     /// is ignored, because a later read or <see cref="HoldExpiry"/> resolves those legs.
     /// </summary>
-    public void InBackground(Func<Task> work)
+    public void InBackground(Func<Task> work) => _ = RunInBackgroundAsync(work);
+
+    /// <summary>Like <see cref="InBackground"/>, but the caller can wait for the work to end.</summary>
+    public async Task RunInBackgroundAsync(Func<Task> work)
     {
         Background.Begin();
-        _ = RunAsync();
-
-        async Task RunAsync()
+        try
         {
-            try
-            {
-                await work();
-            }
-            catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
-            {
-                // Ignored: each participant later asks the coordinator shard about its unfinished parts of cross-shard transactions (see
-                // HoldExpiry).
-            }
-            finally
-            {
-                Background.End();
-            }
+            await work();
+        }
+        catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
+        {
+            // Ignored: each participant later asks the coordinator shard about its unfinished parts of cross-shard transactions (see
+            // HoldExpiry).
+        }
+        finally
+        {
+            Background.End();
         }
     }
 }

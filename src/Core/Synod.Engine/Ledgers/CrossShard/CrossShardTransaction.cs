@@ -18,9 +18,9 @@ namespace Synod.Engine.Ledgers;
 /// <param name="command">The client's command: a <see cref="SubmitTransaction"/> or a <see cref="ReverseTransaction"/>.</param>
 /// <param name="home">The coordinator shard, which decides the transaction.</param>
 /// <param name="before">The accounts' assets and the transaction's earlier attempts, as fetched beforehand.</param>
-/// <param name="validity">Carries the id register's fencing number (term) under which the transaction's id was reserved.</param>
+/// <param name="steps">Sends the steps to the shards.</param>
 internal sealed class CrossShardTransaction(
-    CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, Validity validity)
+    CrossShardLedger ledger, Command command, TransactionId id, IShard home, TransferList transfers, PriorFacts before, StepSender steps)
 {
     private readonly bool _isPending = command is SubmitTransaction { Pending: not null } or ReverseTransaction { Pending: not null };
 
@@ -51,10 +51,23 @@ internal sealed class CrossShardTransaction(
     /// <summary>The coordinator shard, which decides the transaction.</summary>
     public IShard Home => home;
 
-    /// <summary>Carries the id register's fencing number (term) under which the transaction's id was reserved.</summary>
-    public Validity Validity => validity;
+    /// <summary>True once the time for further attempts is over.</summary>
+    public bool IsOverdue => _contention.IsOver;
 
-    /// <summary>Runs the transaction. Failures are returned as results too.</summary>
+    /// <summary>Completes when the legs of the last aborted attempt are released, or that has failed; null if none was aborted.</summary>
+    public Task? Release { get; private set; }
+
+    // With the number of transfers, this determines how much state the transaction adds.
+    private int NameBytes => id.AsSpan().Length + transfers.Sum(t => t.Debit.AsSpan().Length + t.Credit.AsSpan().Length);
+
+    private int TransferCount => transfers.Count;
+
+    /// <summary>True if this transaction adds at least as much state as another one, on the same shards.</summary>
+    public bool NeedsRoomOf(CrossShardTransaction other) =>
+        home == other.Home && _participants.SequenceEqual(other._participants)
+        && TransferCount >= other.TransferCount && NameBytes >= other.NameBytes;
+
+    /// <summary>Runs the transaction. Failures are returned as results too. After a refusal, it may be run again.</summary>
     public async Task<CommandResult> RunAsync()
     {
         try
@@ -71,7 +84,7 @@ internal sealed class CrossShardTransaction(
                 return await RefuseAsync(refusal);
             }
 
-            _attempt = before.LastAbort + 1;
+            _attempt = Math.Max(_attempt, before.LastAbort) + 1;
             CommandResult? result = null;
             while (result is null)
             {
@@ -243,7 +256,8 @@ internal sealed class CrossShardTransaction(
     {
         var isScheduledPastFreeze = command is SubmitTransaction { PastFreeze: true, Pending.PostAt: not null }
             or ReverseTransaction { PastFreeze: true, Pending.PostAt: not null };
-        if (!isScheduledPastFreeze || validity.IsPreview || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
+        if (!isScheduledPastFreeze || steps.Validity.IsPreview
+            || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
         {
             return null;
         }
@@ -372,7 +386,7 @@ internal sealed class CrossShardTransaction(
         Command step = shard == home
             ? Decide(new Agreement(_attempt, new ValueList<Asset>(_assets), placeholders))
             : Prepare(shard.Key.Number);
-        var preview = new ContendedCommands(ledger, shard, validity with { IsPreview = true }, _contention);
+        var preview = new ContendedCommands(ledger, shard, steps.Validity with { IsPreview = true }, _contention);
         return (await preview.SubmitAsync([step]))[0] switch
         {
             CommandResult.Refused refused when refused.Why.Code == why.Code => (false, await RefuseAsync(refused.Why)),
@@ -445,12 +459,12 @@ internal sealed class CrossShardTransaction(
         if (result is CommandResult.Done { IsRepeat: false } aborted)
         {
             var votes = _votes.ToArray();
-            ledger.InBackground(() => Task.WhenAll(votes.Select(v => SubmitAsync(
+            Release = ledger.RunInBackgroundAsync(() => Task.WhenAll(votes.Select(v => SubmitAsync(
                 ledger.Shards[v.Key], new ReleaseHold(id, v.Value.Position, ReferenceTo(aborted))))));
         }
         else
         {
-            ledger.InBackground(ResolveOwnLegsAsync);
+            Release = ledger.RunInBackgroundAsync(ResolveOwnLegsAsync);
         }
 
         _votes.Clear();
@@ -481,7 +495,7 @@ internal sealed class CrossShardTransaction(
         }
         else if (!_isPending)
         {
-            await Task.WhenAll(_votes.Select(v => CrossShardLedger.CommitAsync(ledger.Shards[v.Key], [Commit(v.Key, v.Value, decided)])));
+            await Task.WhenAll(_votes.Select(v => steps.CommitAsync(ledger.Shards[v.Key], Commit(v.Key, v.Value, decided))));
         }
     }
 
@@ -531,6 +545,5 @@ internal sealed class CrossShardTransaction(
 
     private static EntryReference ReferenceTo(CommandResult.Done done) => new(done.Place.Index, done.Leaf);
 
-    private async Task<CommandResult> SubmitAsync(IShard shard, Command step) =>
-        (await shard.SubmitAsync([step], validity, CancellationToken.None))[0];
+    private Task<CommandResult> SubmitAsync(IShard shard, Command step) => steps.SubmitAsync(shard, step);
 }
