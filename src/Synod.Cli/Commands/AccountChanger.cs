@@ -26,7 +26,6 @@ internal sealed class AccountChanger(CommandSession session, DebitLimitOptions l
             var withLimits = change with { DebitLimits = limits.LimitsOf(session, account), RemoveLimits = limits.RemovalsOf(session) };
             var periods = limits.PeriodChangesOf(session, account);
             RequireKept(withLimits.DebitLimits, periods);
-            await ConfirmLossesAsync(account);
 
             // A change of a period is never tried again: if two people reset a limit at once, it is to be reset once.
             if (periods.Length > 0)
@@ -65,22 +64,6 @@ internal sealed class AccountChanger(CommandSession session, DebitLimitOptions l
         var before = read.DebitLimits!.Single(limit => limit.Per == period.Per);
         var after = changed.DebitLimits?.SingleOrDefault(limit => limit.Per == period.Per);
         return after is null || after.StartDay == before.StartDay ? period : period with { ResetsAt = after.ResetsAt };
-    }
-
-    private async Task ConfirmLossesAsync(AccountDetails account)
-    {
-        var losses = limits.LossesOf(session, account).ToArray();
-        if (losses.Length == 0)
-        {
-            return;
-        }
-
-        session.Output.Note(
-            $"Warning: this removes {string.Join(", and ", losses)}. To change one limit and keep the rest, use --set-limit.");
-        if (session.CanAsk() && !await session.ConfirmAsync("Continue?"))
-        {
-            throw new CliException(ExitCode.Refused, "Nothing was changed.");
-        }
     }
 
     private async Task<AccountDetails> SendPeriodsAsync(ChangeAccount change, AccountDetails read, PeriodChange[] periods)

@@ -74,6 +74,7 @@ internal sealed class DebitLimitOptions
 
         if (session.Has(_replace))
         {
+            RequireSettings(session.Get(_replace), account);
             return [.. session.Get(_replace).Select(typed => typed.ApplyTo(NewLimit(session, typed.Per), account.Asset, session.Output))];
         }
 
@@ -115,25 +116,6 @@ internal sealed class DebitLimitOptions
         ];
     }
 
-    /// <summary>A phrase for each start day and warning that <c>--debit-limit</c> removes by not naming it.</summary>
-    public IEnumerable<string> LossesOf(CommandSession session, AccountDetails account)
-    {
-        if (!session.Has(_replace))
-        {
-            yield break;
-        }
-
-        foreach (var limit in account.DebitLimits ?? [])
-        {
-            var name = $"the limit of {Texts.Money(limit.Amount, account.Asset)} a {LimitPeriods.NameOf(limit.Per)}";
-            var given = Array.Find(session.Get(_replace), typed => typed.Per == limit.Per);
-            if (given?.OmittedSettingsOf(limit).ToArray() is [_, ..] settings)
-            {
-                yield return $"{string.Join(" and ", settings)} from {name}";
-            }
-        }
-    }
-
     private bool ChangePeriods(CommandSession session) => session.Has(_extra) || session.Has(_reset);
 
     private static T[] Given<T>(CommandSession session, Option<T[]> option) => session.Get(option) ?? [];
@@ -146,6 +128,19 @@ internal sealed class DebitLimitOptions
         var name = LimitPeriods.NameOf(period);
         return account.DebitLimits?.FirstOrDefault(limit => limit.Per == period)
             ?? throw CliException.Usage($"Account '{account.Id}' has no limit per {name}. Set one first, with --set-limit {name}=AMOUNT.");
+    }
+
+    private static void RequireSettings(TypedLimit[] given, AccountDetails account)
+    {
+        foreach (var limit in account.DebitLimits ?? [])
+        {
+            if (Array.Find(given, typed => typed.Per == limit.Per)?.OmittedSettingsOf(limit).ToArray() is [_, ..] settings)
+            {
+                throw CliException.Usage(
+                    $"The limit per {LimitPeriods.NameOf(limit.Per)} has {string.Join(" and ", settings)}, which --debit-limit omits. "
+                    + "Use --set-limit to keep such settings, or remove them with start=1 and warn=none.");
+            }
+        }
     }
 
     private static void RequireDistinct(Option option, IEnumerable<LimitPeriod> periods)

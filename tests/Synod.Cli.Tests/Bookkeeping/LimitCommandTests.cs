@@ -136,33 +136,21 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
         Assert.Equal("day 80 of 100; month 0 of 500 from 15", await LimitsAsync());
     }
 
-    [Theory]
-    [InlineData("y", false, "day 0 of 150; month 0 of 500")]
-    [InlineData("", false, "day 0 of 100; month 0 of 500 from 15")]
-    [InlineData("", true, "day 0 of 150; month 0 of 500")]
-    public async Task Replacing_all_limits_asks_a_person_before_it_removes_a_start_day(string answer, bool isScript, string limits)
-    {
-        await RunAsync($"{Change} --set-limit month,start=15");
-        using var error = new StringWriter();
-        using var keys = new StringReader(answer);
-        var host = new CliHost { In = keys, Out = TextWriter.Null, Error = error, IsScript = isScript, Environment = _ => null };
-
-        const string Limits = "--debit-limit day=150.00 --debit-limit month=500.00";
-        await SynodCli.RunAsync(CliRun.Split($"{Change} {Limits} --ledger bank --server {_app.Url}"), host);
-
-        Assert.Matches("removes start=15 from the limit of 500.00 EUR a month.*--set-limit", error.ToString());
-        Assert.Equal(!isScript, error.ToString().Contains("[y/N]", Ordinal));
-        Assert.Equal(limits, await LimitsAsync());
-    }
-
     [Fact]
-    public async Task Replacing_all_limits_warns_of_a_start_day_and_a_warning_that_it_drops()
+    public async Task Replacing_all_limits_must_name_a_start_day_and_a_warning_to_remove_them()
     {
+        const string Replace = $"{Change} --debit-limit day=150.00 --debit-limit month=600.00";
         await RunAsync($"{Change} --set-limit month,start=15,warn=80");
+        var before = await LimitsAsync();
 
-        var run = await RunAsync($"{Change} --debit-limit day=100.00 --debit-limit month=600.00");
+        var refused = await Following.TryAsync(_app.Url, Replace);
 
-        Assert.Contains("removes start=15 and warn=80 from the limit of 500.00 EUR a month", run.Error, Ordinal);
+        Assert.Equal(ExitCode.Usage, refused.Code);
+        Assert.Contains("has start=15 and warn=80", refused.Error, Ordinal);
+        Assert.Equal(before, await LimitsAsync());
+        await RunAsync($"{Replace},start=1,warn=none");
+        await RunAsync(Replace);
+        Assert.Equal("day 0 of 150; month 0 of 600", await LimitsAsync());
     }
 
     [Fact]
