@@ -57,11 +57,9 @@ internal static class ReportCommand
             session.Output.Note($"No account matches the prefix '{prefix}'.");
         }
 
-        if ((chart.Income.Count == 0 || chart.Expenses.Count == 0)
-            && reports.Any(report => report.UnnamedDebits.Lines.Count + report.UnnamedCredits.Lines.Count > 0))
+        if (!HasResult(chart))
         {
-            session.Output.NoteAfterResult(
-                "Warning: the result leaves out the accounts that are not named. Name them with --income PREFIX and --expenses PREFIX.");
+            session.Output.NoteAfterResult("For profit and loss, name the accounts with --income PREFIX and --expenses PREFIX.");
         }
 
         var calendar = await session.ShownCalendarAsync();
@@ -72,28 +70,37 @@ internal static class ReportCommand
                 ("before", calendar.Show(period.Before)));
             foreach (var report in reports)
             {
-                Write(console, report);
+                Write(console, report, chart);
             }
         });
     }
 
-    private static void Write(IAnsiConsole console, FinancialReport report)
+    private static bool HasResult(ChartOfAccounts chart) => chart.Income.Count + chart.Expenses.Count > 0;
+
+    private static void Write(IAnsiConsole console, FinancialReport report, ChartOfAccounts chart)
     {
         var currency = ">" + Currencies.CodeOf(report.Asset);
-        console.WriteTable(
-            ["profit and loss", "accounts", currency],
-            [
-                .. Lines("income", report.Income), Sum("total income", report.Income.Total),
-                .. Lines("expenses", report.Expenses), Sum("total expenses", report.Expenses.Total),
-                Sum("result", report.Result),
-            ]);
+        var namesBoth = chart is { Income.Count: > 0, Expenses.Count: > 0 };
+        var hasUnnamed = report.UnnamedDebits.Lines.Count + report.UnnamedCredits.Lines.Count > 0;
+        var result = Sum(hasUnnamed && !namesBoth ? "result of the named accounts" : "result", report.Result);
+        string[][] results = HasResult(chart) ? [Sum("earlier results", report.EarlierResults), result] : [];
+        if (HasResult(chart))
+        {
+            console.WriteTable(
+                ["profit and loss", "accounts", currency],
+                [
+                    .. Lines("income", report.Income), Sum("total income", report.Income.Total),
+                    .. Lines("expenses", report.Expenses), Sum("total expenses", report.Expenses.Total),
+                    result,
+                ]);
+        }
+
         console.WriteTable(
             ["balance sheet", "accounts", currency],
             [
                 .. Lines("assets", report.Assets), .. Lines("not named", report.UnnamedDebits), Sum("total assets", report.DebitSide),
                 ["", "", ""],
-                .. Lines("liabilities", report.Liabilities), .. Lines("equity", report.Equity),
-                Sum("earlier results", report.EarlierResults), Sum("result", report.Result),
+                .. Lines("liabilities", report.Liabilities), .. Lines("equity", report.Equity), .. results,
                 .. Lines("not named", report.UnnamedCredits), Sum("total liabilities and equity", report.CreditSide),
             ]);
         if (report.YearEnd.Count > 0)

@@ -23,13 +23,14 @@ public sealed class PartialResultTests(Bookkeeper books) : IClassFixture<Bookkee
     }
 
     [Fact]
-    public async Task A_report_warns_of_accounts_that_its_result_may_lack()
+    public async Task A_report_shows_no_result_that_it_does_not_know()
     {
         await books.BeginAsync();
         await books.PayAsync("a", 1, "2025-03-01");
 
-        Assert.Contains("--income", (await books.RunAsync("report")).Error);
-        Assert.Empty((await books.RunAsync("report --income shop --assets bank")).Error);
+        Assert.DoesNotContain("result", (await books.RunAsync("report", 0, "--income PREFIX", "total assets 1.00")).Out);
+        await books.RunAsync("report --income shop", 0, "result of the named accounts 1.00");
+        Assert.Empty((await books.RunAsync("report --income shop --assets bank", 0, "result 1.00")).Error);
     }
 
     [Fact]
