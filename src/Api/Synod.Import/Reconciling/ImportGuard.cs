@@ -165,6 +165,10 @@ internal sealed class ImportGuard(
             {
                 shared[account.Key] = books;
             }
+            else if (books.Warning is { } warning)
+            {
+                Warning = warning;
+            }
         });
         if (shared.IsEmpty)
         {
