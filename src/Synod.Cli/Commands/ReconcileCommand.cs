@@ -103,7 +103,7 @@ internal sealed class ReconcileCommand
             var parallel = new ParallelOptions { MaxDegreeOfParallelism = MarksAtOnce, CancellationToken = session.Cancel };
             await Parallel.ForEachAsync(writes.OfType<ChangeMetadata>(), parallel, MarkAsync);
         }
-        catch (Exception exception) when (exception is SynodException or OperationCanceledException)
+        catch (Exception exception) when (exception is SynodException or CliException or OperationCanceledException)
         {
             session.Output.Note(Interrupted);
             throw;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Synod.Client;
+using Synod.Server.Previews;
 
 namespace Synod.Cli;
 
@@ -10,29 +11,17 @@ namespace Synod.Cli;
 /// <param name="countsLimits">True to send nothing past limits.</param>
 internal sealed class StatementSender(SynodClient client, ImportLedger ledger, bool countsLimits, CancellationToken cancellationToken)
 {
-    private const string Field = "pastLimits";
-
     // A transaction with all its metadata has about 5 KiB in JSON, and a request at most 16 MiB.
     private const int MaxJsonBatch = 1_000;
 
+    private readonly LedgerLines _source = new(client, ledger.Name, cancellationToken);
     private readonly HashSet<AccountId> _unlimited = [];
     private bool _hasMetLimit;
     private bool _wasRefusedByLimit;
-    private Problem? _refusalOfField;
 
-    /// <summary>A warning about lines that were counted against limits; null for none.</summary>
-    public string? Warning
-    {
-        get
-        {
-            if (_refusalOfField is { } refusal)
-            {
-                return $"the service refused {Field}, so these transactions count against debit limits. {refusal.Detail?.TrimEnd('.')}";
-            }
-
-            return countsLimits && _wasRefusedByLimit ? "a debit limit has refused lines. Leave out --count-limits to book them" : null;
-        }
-    }
+    /// <summary>A warning if a limit has refused lines; else null.</summary>
+    public string? Warning =>
+        countsLimits && _wasRefusedByLimit ? "a debit limit has refused lines. Leave out --count-limits to book them" : null;
 
     /// <summary><c>--count-limits</c></summary>
     public static Option<bool> CountLimitsOption() => new("--count-limits")
@@ -48,12 +37,12 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         {
             foreach (var some in transactions.Chunk(MaxJsonBatch))
             {
-                results.AddRange(await SendPastLimitsAsync(some, SubmitFlaggedAsync, SubmitBulkAsync));
+                results.AddRange(await SendPastLimitsAsync(() => SubmitFlaggedAsync(some)));
             }
         }
         else
         {
-            results.AddRange(await SubmitBulkAsync(transactions));
+            results.AddRange(await client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken).IncludingFailures());
         }
 
         _wasRefusedByLimit |= results.Exists(result => result.Problem?.Code == ProblemCodes.DebitLimitExceeded);
@@ -66,7 +55,7 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
     public async Task<IReadOnlyList<ItemResult>> ReverseAllAsync(ReverseTransaction[] reversals, IEnumerable<TransactionDetails> originals)
     {
         return await PassesLimitsAsync(originals.SelectMany(CreditedBy))
-            ? await SendPastLimitsAsync(reversals, all => SendBatchAsync(all.Select(one => one with { PastLimits = true })), SendBatchAsync)
+            ? await SendPastLimitsAsync(() => SendBatchAsync(reversals.Select(one => one with { PastLimits = true })))
             : await SendBatchAsync(reversals);
 
         Task<IReadOnlyList<ItemResult>> SendBatchAsync(IEnumerable<ReverseTransaction> all) =>
@@ -90,14 +79,25 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
 
     private static IEnumerable<AccountId> CreditedBy(TransactionDetails original) => original.Transfers.Select(transfer => transfer.Credit);
 
-    // A consortium ledger refuses the field, as does a service of 1.10 with --max-format 10. A key may lack the permission.
-    private static bool RefusesField(Problem? problem) => problem?.Code switch
+    private static CliException MayNotPass(Problem refusal) => new(
+        ExitCode.Refused,
+        $"{refusal.Detail} The lines meet a debit limit. Use a key that may write to pass it, "
+        + "or add --count-limits to count them as today's spending.");
+
+    private static async Task<IReadOnlyList<ItemResult>> SendPastLimitsAsync(Func<Task<IReadOnlyList<ItemResult>>> send)
     {
-        ProblemCodes.UpgradeIncomplete or ProblemCodes.LedgerConflict =>
-            problem.Detail?.Contains(Field, StringComparison.Ordinal) == true,
-        ProblemCodes.Forbidden => true,
-        _ => false,
-    };
+        try
+        {
+            // The service refuses either the request or single items.
+            var results = await send();
+            var refusal = results.Select(result => result.Problem).FirstOrDefault(problem => problem?.Code == ProblemCodes.Forbidden);
+            return refusal is null ? results : throw MayNotPass(refusal);
+        }
+        catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.Forbidden)
+        {
+            throw MayNotPass(refusal.Problem);
+        }
+    }
 
     private async Task SendAsync(IEnumerable<AccountId> debited, Func<bool, Task> send)
     {
@@ -106,10 +106,9 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         {
             await send(pastLimits);
         }
-        catch (SynodProblemException refusal) when (pastLimits && RefusesField(refusal.Problem))
+        catch (SynodProblemException refusal) when (pastLimits && refusal.Problem.Code == ProblemCodes.Forbidden)
         {
-            _refusalOfField = refusal.Problem;
-            await send(false);
+            throw MayNotPass(refusal.Problem);
         }
         catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.DebitLimitExceeded)
         {
@@ -118,50 +117,18 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         }
     }
 
-    private async Task<IReadOnlyList<ItemResult>> SendPastLimitsAsync<T>(
-        T[] items, Func<T[], Task<IReadOnlyList<ItemResult>>> sendFlagged, Func<T[], Task<IReadOnlyList<ItemResult>>> sendPlain)
-    {
-        ItemResult[] results;
-        try
-        {
-            results = [.. await sendFlagged(items)];
-        }
-        catch (SynodProblemException refusal) when (RefusesField(refusal.Problem))
-        {
-            _refusalOfField = refusal.Problem;
-            return await sendPlain(items);
-        }
-
-        // The service may refuse single items, and not the request.
-        var refused = Enumerable.Range(0, results.Length).Where(i => RefusesField(results[i].Problem)).ToArray();
-        if (refused.Length > 0)
-        {
-            _refusalOfField = results[refused[0]].Problem;
-            var again = await sendPlain([.. refused.Select(i => items[i])]);
-            foreach (var (i, result) in refused.Zip(again))
-            {
-                results[i] = result;
-            }
-        }
-
-        return results;
-    }
-
     private Task<IReadOnlyList<ItemResult>> SubmitFlaggedAsync(SubmitTransaction[] transactions) => client
         .SubmitManyAsync(ledger.Name, Array.ConvertAll(transactions, one => one with { PastLimits = true }), cancellationToken)
         .IncludingFailures();
 
-    private Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(SubmitTransaction[] transactions) =>
-        client.SubmitBulkAsync(ledger.Name, transactions, cancellationToken).IncludingFailures();
-
     private async Task<bool> PassesLimitsAsync(IEnumerable<AccountId> debited)
     {
-        if (countsLimits || _refusalOfField is not null)
+        if (countsLimits)
         {
             return false;
         }
 
-        if (!_hasMetLimit && await MayHaveLimitAsync(debited))
+        if (!_hasMetLimit && await HaveLimitAsync(debited))
         {
             _hasMetLimit = true;
         }
@@ -169,29 +136,34 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
         return _hasMetLimit;
     }
 
-    private async Task<bool> MayHaveLimitAsync(IEnumerable<AccountId> accounts)
+    private async Task<bool> HaveLimitAsync(IEnumerable<AccountId> accounts)
+    {
+        // Each request stays within one shard. A read across shards waits until no account changes, which may be never.
+        var byShard = accounts.Where(id => !_unlimited.Contains(id)).Distinct().GroupBy(id => ledger.Layout.ShardOf(id));
+        foreach (var some in byShard.SelectMany(ids => ids.Chunk(SynodClient.MaxAccounts)))
+        {
+            if (await HaveLimitOnShardAsync(some))
+            {
+                return true;
+            }
+
+            _unlimited.UnionWith(some);
+        }
+
+        return false;
+    }
+
+    private async Task<bool> HaveLimitOnShardAsync(AccountId[] accounts)
     {
         try
         {
-            // Each request stays within one shard. A read across shards waits until no account changes, which may be never.
-            var byShard = accounts.Where(id => !_unlimited.Contains(id)).Distinct().GroupBy(id => ledger.Layout.ShardOf(id));
-            foreach (var some in byShard.SelectMany(ids => ids.Chunk(SynodClient.MaxAccounts)))
-            {
-                var read = await client.ReadAccountsAsync(ledger.Name, some, cancellationToken);
-                if (read.Any(account => account.DebitLimits is [_, ..]))
-                {
-                    return true;
-                }
-
-                _unlimited.UnionWith(some);
-            }
-
-            return false;
+            var read = await client.ReadAccountsAsync(ledger.Name, accounts, cancellationToken);
+            return read.Any(account => account.DebitLimits is [_, ..]);
         }
-        catch (SynodProblemException problem) when (problem.Problem.Code is ProblemCodes.AccountNotFound or ProblemCodes.Forbidden)
+        catch (SynodProblemException problem) when (problem.Problem.Code == ProblemCodes.AccountNotFound)
         {
-            // The chart may open a missing account with limits, and an account that the key may not read may have some.
-            return true;
+            // The chart may open a missing account with limits.
+            return await accounts.ToAsyncEnumerable().AnyAsync(async (id, _) => await _source.IsLimitedAsync(id), cancellationToken);
         }
     }
 }

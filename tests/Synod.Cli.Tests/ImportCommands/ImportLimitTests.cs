@@ -96,6 +96,25 @@ public sealed class ImportLimitTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_key_that_may_not_pass_the_limit_uses_it_only_if_asked_to()
+    {
+        await StartAsync();
+        await LimitCardAsync();
+        await RunAsync("account open shops --asset EUR/2");
+        await _server!.DisposeAsync();
+        var created = await CliRun.Of($"key create clerk --may read --may debit:* --may credit:* --data {_scratch.Data} --json");
+        _server = await RunningServer.StartAsync(_scratch.Data);
+        var key = $"--api-key {created.Json.GetProperty("secret")}";
+        var book = $"reconcile {Files} --book 2 --save {key}";
+
+        Assert.Contains("--count-limits", (await RunAsync(book, ExitCode.Refused)).Error, Ordinal);
+        Assert.Equal("balance 0, used 0", await CardAsync(key));
+
+        await RunAsync($"{book} --count-limits", ExitCode.LinesRefused);
+        Assert.Equal("balance -4000, used 4000", await CardAsync(key));
+    }
+
+    [Fact]
     public async Task An_import_does_not_wait_until_the_accounts_of_two_shards_stand_still()
     {
         var layout = Enumerable.Range(2, 14).Select(count => new ShardLayout(count))
@@ -126,9 +145,9 @@ public sealed class ImportLimitTests : IAsyncLifetime, IDisposable
         return run;
     }
 
-    private async Task<string> CardAsync()
+    private async Task<string> CardAsync(string options = "")
     {
-        var card = (await RunAsync("account show card --json")).Json;
+        var card = (await RunAsync($"account show card --json {options}".TrimEnd())).Json;
         return $"balance {card.GetProperty("balance")}, used {card.GetProperty("debitLimits")[0].GetProperty("used")}";
     }
 
