@@ -5,12 +5,12 @@ import { keys, locked, open } from './world.js';
 export const CHART = 'income=sales:&expenses=costs:&assets=bank&liabilities=customers:&equity=capital';
 
 export const NOVEMBER = `Date,Text,Amount,Currency,Balance
-2025-11-03,Ada Lovelace TOP-1001,100.00,EUR,5100.00
-2025-11-06,Rent RENT-2511,-890.00,EUR,4210.00
-2025-11-12,Card payout INV-2041,245.10,EUR,4455.10
-2025-11-18,Transfer from G. Hopper,64.00,EUR,4519.10
-2025-11-25,Cash deposit,75.00,EUR,4594.10
-2025-11-30,Account charge,-9.90,EUR,4584.20
+2025-11-03,Ada Lovelace TOP-1001,100.00,EUR,5100.00 CR
+2025-11-06,Rent RENT-2511,-890.00,EUR,4210.00 CR
+2025-11-12,Card payout INV-2041,245.10,EUR,4455.10 CR
+2025-11-18,Transfer from G. Hopper,64.00,EUR,4519.10 CR
+2025-11-25,Cash deposit,75.00,EUR,4594.10 CR
+2025-11-30,Account charge,-9.90,EUR,4584.20 CR
 `;
 
 export const move = (debit, credit, amount) => ({ debit, credit, amount: String(amount) });

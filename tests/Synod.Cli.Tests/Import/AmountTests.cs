@@ -22,7 +22,8 @@ public class AmountTests
     [InlineData(Card, "--positive out", "bank -2500 in 3")]
     [InlineData(Card + "2026-03-10,Returned goods,-5.00\n", "", "bank 2000 in 4")]
     [InlineData("Date,Text,Voucher,Amount\n2026-03-02,Wages,-,90.00\n", "", "? positive in | positive out")]
-    [InlineData("Date,Text,Amount,Balance\n2026-03-02,Wages,90.00,100.00\n2026-03-03,Gift,5.00,105.00\n", "", "bank 9500 in 2")]
+    [InlineData("Date,Text,Amount,Balance\n2026-03-02,Wages,90.00,100.00\n2026-03-03,Gift,5.00,105.00\n", "",
+        "? balances funds | balances debt")]
     [InlineData("2026-03-02,Kiosk,4.00,96.00\n2026-03-03,Bus,2.00,94.00\n2026-03-04,Bus,2.50,91.50\n", "", "bank -850 in 3")]
     [InlineData("Date,Text,Amount,Balance\n2026-03-02,Bus,-4.00,104.00\n2026-03-03,Bus,-2.00,106.00\n", "", "? positive in | positive out")]
     [InlineData("Opening balance,100.00\nClosing balance,25.00\nDate,Text,Amount\n2026-03-02,Garage,70.00\n2026-03-03,Tea,5.00\n", "",
@@ -59,7 +60,7 @@ public class AmountTests
     [InlineData("Date,Amount,Type\n2026-03-02,9.00,Credit\n2026-03-03,4.00,Debit\n2026-03-04,1.00,Fee\n", "",
         "? in Fee | out Fee | not-booked Fee")]
     [InlineData(
-        "Date,Amount,Type,Balance\n2026-03-02,9.00,Sale,9.00\n2026-03-03,4.00,Payout,5.00\n2026-03-04,1.00,Sale,6.00\n", "",
+        "Date,Amount,Type,Balance\n2026-03-02,9.00,Sale,9.00\n2026-03-03,4.00,Payout,5.00\n2026-03-04,1.00,Sale,6.00\n", "--balances funds",
         "bank 600 in 3")]
     public async Task Other_words_are_proved_or_asked(string file, string answers, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Euro} {answers}"));

@@ -65,6 +65,7 @@ internal sealed class NonsenseBank
         {
             "amount" => meaning == "amount",
             "positive" => reading.Value == "in" && !_features.Contains("unsigned"),
+            "balances" => reading.Value == "funds",
             "in" => meaning == "wage",
             "out" => meaning is "card" or "bill",
             "booked" => meaning is "done" or "wage" or "card" or "bill",

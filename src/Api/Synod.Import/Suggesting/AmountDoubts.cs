@@ -143,7 +143,7 @@ internal sealed class AmountDoubts(StatementColumns columns, AmountSource source
             _ => -1,
         };
         var funds = new Choice(AnswerOption.Balances, "funds", same => same);
-        var debt = new Choice(AnswerOption.Balances, "debt", Transaction(t => t with { BalanceIsDebt = true }));
+        var debt = new Choice(AnswerOption.Balances, "debt", Debt);
 
         // A single balance fits both. It is then taken to have the sign of the amounts.
         var isDebtLikely = positive == "out" && outgoingLead >= 0 && (columns.Balance is not null || columns.Table.Summaries.Count > 0);

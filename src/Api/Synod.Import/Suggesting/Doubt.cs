@@ -49,6 +49,9 @@ internal sealed record Draft(string Amount, MapDocument2 Document, IReadOnlyList
 /// <summary>The changes that doubts make to a mapping.</summary>
 internal static class MapChanges
 {
+    /// <summary>Reads the balances as a debt.</summary>
+    public static MapChange Debt { get; } = Transaction(t => t with { BalanceIsDebt = true });
+
     public static MapChange Transaction(Func<TransactionDocument2, TransactionDocument2> change) =>
         document => document with { Transaction = change(document.Transaction) };
 

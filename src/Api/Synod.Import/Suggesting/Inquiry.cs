@@ -137,6 +137,12 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
             document = OpenAmount(document);
         }
 
+        if (questions.Count == 0 && await AskAboutDebtAsync(tried, document) is { } ofDebt)
+        {
+            questions.Add(ofDebt);
+            document = OpenAmount(document);
+        }
+
         var suggestion = new Suggestion(document, new Dictionary<string, string>(), questions);
         return document.Transaction.Balance is not null && tried.Evidence == MapTrial.Refuted ? suggestion.WithoutBalance() : suggestion;
     }
@@ -151,6 +157,31 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
                 + Wording.Of(cli: $"add {SuggestAnswers.Typed(AnswerOption.Unrelated.Name, column)}.", form: "mark it as unrelated."),
                 [new(AnswerOption.Unrelated.Name, column, null)])
             : null;
+
+    // Lines that mostly raise a balance may be the purchases on a card. The balances then also fit a debt, with in and out swapped.
+    private async Task<OpenQuestion?> AskAboutDebtAsync(TriedDraft tried, MapDocument2 asFunds)
+    {
+        if (tried.Evidence <= 0 || answers.Of(AnswerOption.Balances) is not null || !await trial.IsMostlyIncomingAsync(asFunds))
+        {
+            return null;
+        }
+
+        var mirrored = await TryAsync(tried.Draft with
+        {
+            Document = MapChanges.Debt(tried.Draft.Document),
+            Doubts = [.. tried.Draft.Doubts.Select(d => d.Asking == Asking.IfRefuted ? d with { Choices = [d.Choices[0]] } : d)],
+        });
+        var asDebt = Apply(mirrored.Draft, mirrored.Fitting[0]);
+        if (mirrored.Evidence < tried.Evidence || await trial.IsMostlyIncomingAsync(asDebt))
+        {
+            return null;
+        }
+
+        return await AskAsync(
+            "Are the file's balances money that you have, or money that you owe, as on a card?",
+            [new(AnswerOption.Balances, "funds", _ => asFunds), new(AnswerOption.Balances, "debt", _ => asDebt)],
+            choice => choice.Apply(asFunds));
+    }
 
     private async Task<OpenQuestion> AskAsync(string question, IReadOnlyList<Choice> choices, Func<Choice, MapDocument2> documentOf)
     {

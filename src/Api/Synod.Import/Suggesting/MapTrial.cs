@@ -36,6 +36,10 @@ internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>
     /// <summary>The first places where a balance among the rows does not follow from the amounts.</summary>
     public async Task<string[]> GapsAsync(MapDocument2 document) => (await CheckAsync(document, withTitles: false)).Gaps;
 
+    /// <summary>True if more rows bring money in than take it out.</summary>
+    public async Task<bool> IsMostlyIncomingAsync(MapDocument2 document) =>
+        await ReadAsync(document).Select(row => row.Change.Sign).SumAsync(cancellationToken) > 0;
+
     // People give a card's debt with either sign, so the figure does not say what a positive amount means.
     private async Task<bool> FitsNetChangeAsync(MapDocument2 document)
     {
