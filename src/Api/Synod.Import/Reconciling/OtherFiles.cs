@@ -48,6 +48,7 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
             && !await source.FindMarkedAsync(ImportedLine.FileKey, file.Id).AnyAsync(IsStandingImport);
         await Parallel.ForEachAsync(
             outline.BankAccounts, BookedLines.Reads, (pair, _) => CheckAccountAsync(pair.Key, pair.Value, isAssumed));
+        await Parallel.ForEachAsync(outline.Spans.Keys, BookedLines.Reads, (account, _) => CheckInnerDaysAsync(account, outline));
         var files = new ConcurrentDictionary<string, bool>();
         await Parallel.ForEachAsync(outline.Accounts, BookedLines.Reads, (account, _) => FindFilesAsync(account, outline, files));
         if (files.IsEmpty)
@@ -132,6 +133,29 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         }
     }
 
+    // A table whose balances confirm every line has all of its bank account's lines on the days between its first and its last.
+    private async ValueTask CheckInnerDaysAsync(AccountId account, Outline outline)
+    {
+        var (first, last, lines) = outline.Spans[account];
+        if (outline.BankAccounts[account].Count > 0 || file.Coverage.DoubtOf(account, lines) is not null
+            || last.DayNumber - first.DayNumber < 2 || last.Year > LedgerDays.LastYear)
+        {
+            return;
+        }
+
+        var ids = await source.ReadAsync(account, file.Calendar.BeginOf(first.AddDays(1)), file.Calendar.BeginOf(last)).Take(MaxLines)
+            .Where(line => ImportedLine.FitOf(line.Id, account) > 0).Take(MaxRecent).Select(line => line.Id).ToArrayAsync();
+        var found = await source.FindAsync(ids);
+        var imports = ids.Where(found.ContainsKey).Select(id => found[id]).Where(IsStandingImport).ToArray();
+        var booked = imports.Select(LineOf).Where(known => known.Account == account && known.Day > first && known.Day < last).ToArray();
+        if (Array.FindAll(booked, outline.Lacks) is [var example, _, ..] lacking && lacking.Length * 2 > booked.Length
+            && !Array.Exists(imports, known => ImportedLine.FileOf(known.Metadata) == file.Id))
+        {
+            _foreign[account] = $"'{account}' has imports such as {example.Id} on this file's days, and the file's balances leave no room "
+                + $"for them, so it may be of another bank account: {Advice}";
+        }
+    }
+
     // The newest line decides, so that a bank's new number needs --allow-similar only once.
     private async Task<PairedLine?> FindNewestAsync(AccountId account)
     {
@@ -196,6 +220,9 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         /// <summary>For each account that has lines, the numbers that the file states of it.</summary>
         public Dictionary<AccountId, HashSet<string>> BankAccounts { get; } = [];
 
+        /// <summary>For each account that has lines, their first and last day, and their number.</summary>
+        public Dictionary<AccountId, (DateOnly First, DateOnly Last, long Lines)> Spans { get; } = [];
+
         public DateOnly First { get; private set; } = DateOnly.MaxValue;
 
         public DateOnly Last { get; private set; } = DateOnly.MinValue;
@@ -204,6 +231,9 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         {
             _lines++;
             _amounts[HashOf(line.Day, line.Transfers[0].Amount.Value)] = true;
+            _amounts[HashOf(line.Day, line.Transfers.DebitOf(line.Account))] = true;
+            var (first, last, lines) = Spans.GetValueOrDefault(line.Account, (line.Day, line.Day, 0));
+            Spans[line.Account] = (line.Day < first ? line.Day : first, line.Day > last ? line.Day : last, lines + 1);
             Accounts.Add(line.Account);
             Accounts.Add(contra);
             First = DateOnly.FromDayNumber(Math.Min(First.DayNumber, line.Day.DayNumber));
@@ -215,6 +245,10 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
                 numbers.Add(number);
             }
         }
+
+        /// <summary>True if no line has a transaction's day and amount, with or without its fees.</summary>
+        public bool Lacks(PairedLine known) => !_amounts[HashOf(known.Day, known.Transfers[0].Amount.Value)]
+            && !_amounts[HashOf(known.Day, known.Transfers.DebitOf(known.Account))];
 
         public bool Resembles(TransactionId id, DateOnly day, BigInteger amount)
         {
