@@ -21,7 +21,9 @@ internal sealed record UndoReport(
 /// </summary>
 /// <param name="client">The service.</param>
 /// <param name="input">The file.</param>
-internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, ImportFile input, CancellationToken cancellationToken)
+/// <param name="sender">Sends the reversals.</param>
+internal sealed class ImportUndo(
+    SynodClient client, ImportLedger ledger, ImportFile input, StatementSender sender, CancellationToken cancellationToken)
 {
     private const int Batch = 1_000;
 
@@ -30,9 +32,6 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
 
     // The file's transactions that were already found through its lines.
     private readonly LineIds _seen = new(input.Scratch);
-    private readonly StatementSender _sender = new(client, ledger, countsLimits: false, cancellationToken);
-    private readonly LaterImports _later = new(client, ledger.Name);
-    private string? _sharing;
     private bool _isMarked;
 
     private enum Outcome
@@ -44,12 +43,10 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         Refused,
     }
 
-    /// <summary>A warning about the reversals; null for none.</summary>
-    public string? Warning => Warnings.Join(_sender.Warning, _sharing);
-
     /// <summary>Undoes the file.</summary>
     /// <param name="map">The mapping of the import, which gives the lines of transactions; null to go by the file's id alone.</param>
-    public async Task RunAsync(ImportMap? map)
+    /// <param name="hasYes">True to go on although a later file may share lines with this one.</param>
+    public async Task RunAsync(ImportMap? map, bool hasYes)
     {
         var query = new TransactionQuery { Metadata = Metadata.None.With(ImportedLine.FileKey, input.Content.Id) };
         _isMarked = await client.ListTransactionsAsync(ledger.Name, query, 1, cancellationToken).AnyAsync(cancellationToken);
@@ -60,19 +57,19 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
                 + "If an older version of synod imported it, add --map with the mapping that it used.");
         }
 
+        if (!hasYes)
+        {
+            await EnsureNoLaterImportAsync(map, query);
+        }
+
         if (await new LedgerLines(client, ledger.Name, cancellationToken).AllowsMarkerAsync())
         {
             await client.OpenAccountAsync(ledger.Name, ImportedLine.Marker, cancellationToken);
         }
 
-        // The entries of a journal cannot be read backwards.
-        if (map is { Journal: null })
+        await foreach (var results in JudgeLinesAsync(map))
         {
-            await foreach (var rows in LinesAsync(map).Chunk(Batch))
-            {
-                var found = await FindAsync(rows);
-                await SettleAsync([.. rows.Select(row => Judge(row, map, found) with { Line = row.Line.Number })]);
-            }
+            await SettleAsync(results);
         }
 
         // A changed mapping gives other ids, so the pass above may have counted these transactions as never imported.
@@ -84,7 +81,6 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         }
 
         _outcomes[(int)Outcome.NotThere] = Math.Max(_outcomes[(int)Outcome.NotThere] - (Settled() - before), 0);
-        _sharing = await _later.FindWarningAsync(input.Content.Id, cancellationToken);
 
         long Settled() => _outcomes[(int)Outcome.Undone] + _outcomes[(int)Outcome.AlreadyUndone] + _outcomes[(int)Outcome.Refused];
     }
@@ -93,6 +89,41 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
     public UndoReport ReportOf(string file) => new(
         file, ledger.Name.Value, _outcomes[(int)Outcome.Undone], _outcomes[(int)Outcome.AlreadyUndone], _outcomes[(int)Outcome.NotThere],
         _outcomes[(int)Outcome.OfOtherFile], _refused.Refused, _refused.Shown);
+
+    private async Task EnsureNoLaterImportAsync(ImportMap? map, TransactionQuery ofFile)
+    {
+        var later = new LaterImports(client, ledger.Name);
+        var lines = _isMarked
+            ? client.ListTransactionsAsync(ledger.Name, ofFile, cancellationToken: cancellationToken)
+            : JudgeLinesAsync(map).SelectMany(results => results.Select(result => result.Original).OfType<TransactionDetails>());
+        await foreach (var line in lines.Where(line => line.ReversedBy is null))
+        {
+            later.Add(line);
+        }
+
+        if (await later.FindAsync(cancellationToken) is { } found)
+        {
+            throw CliException.Usage(
+                $"Nothing was undone, because a later file brought {found.Id} to the same account. Lines that both files have were booked "
+                + "only once, so the later file would lose them. Undo it first. Or add --yes, and import it again if the files overlap.");
+        }
+    }
+
+    private async IAsyncEnumerable<Result[]> JudgeLinesAsync(ImportMap? map)
+    {
+        // The entries of a journal cannot be read backwards.
+        if (map is not { Journal: null })
+        {
+            yield break;
+        }
+
+        await foreach (var rows in LinesAsync(map).Chunk(Batch))
+        {
+            var found = await FindAsync(rows);
+            var lines = rows.DistinctBy(row => row.Transaction!.Id);
+            yield return [.. lines.Select(row => Judge(row, map, found) with { Line = row.Line.Number })];
+        }
+    }
 
     // Returns the lines last to first. Equal lines keep the numbers of the import, which counted from the first line.
     private async IAsyncEnumerable<MappedRow> LinesAsync(ImportMap map)
@@ -170,7 +201,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
         while (open.Length > 0)
         {
             var originals = Array.ConvertAll(open, i => results[i].Original!);
-            foreach (var (i, answer) in open.Zip(await _sender.ReverseAllAsync(Array.ConvertAll(originals, ReversalOf), originals)))
+            foreach (var (i, answer) in open.Zip(await sender.ReverseAllAsync(Array.ConvertAll(originals, ReversalOf), originals)))
             {
                 results[i] = Answered(results[i], answer);
             }
@@ -203,11 +234,7 @@ internal sealed class ImportUndo(SynodClient client, ImportLedger ledger, Import
     private void Count(Result result)
     {
         _outcomes[(int)result.Outcome]++;
-        if (result.Outcome == Outcome.Undone)
-        {
-            _later.Add(result.Original!);
-        }
-        else if (result.Outcome == Outcome.Refused)
+        if (result.Outcome == Outcome.Refused)
         {
             _refused.Refuse(result.Line, "", result.Problem, ledger.Calendar.ShowIn(result.Detail));
         }

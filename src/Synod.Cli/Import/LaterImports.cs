@@ -3,41 +3,48 @@ using Synod.Client;
 namespace Synod.Cli;
 
 /// <summary>
-/// Finds the accounts that got another file after the one that is undone. A line that both files have was booked by the first alone, and
-/// the ledger does not record which lines these are.
+/// Finds a file that was imported after the one that is undone, into the same account. A line that both files have was booked by the first
+/// alone, and the ledger does not record which lines these are.
 /// </summary>
 internal sealed class LaterImports(SynodClient client, LedgerName ledger)
 {
-    private const int MaxAccounts = 20;
-    private const int MaxPostings = 10_000;
+    // With more accounts, one pass over the ledger takes fewer requests than one for each account.
+    private const int FewAccounts = 20;
 
-    private readonly Dictionary<AccountId, Timestamp> _since = [];
+    private readonly HashSet<AccountId> _accounts = [];
+    private readonly HashSet<string?> _files = [];
+    private Timestamp? _since;
 
-    /// <summary>Notes a transaction that was undone.</summary>
-    public void Add(TransactionDetails undone)
+    /// <summary>Notes a transaction that is to be undone.</summary>
+    public void Add(TransactionDetails line)
     {
-        if (undone.Transfers is [var first, ..] && ImportedLine.AccountOf(undone.Id, first) is var account && account != default)
+        var first = line.Transfers[0];
+        var own = ImportedLine.AccountOf(line.Id, first);
+        _accounts.UnionWith(own == default ? [first.Debit, first.Credit] : [own]);
+        _files.Add(ImportedLine.FileOf(line.Metadata));
+        if (_since is null || line.Timestamp < _since)
         {
-            _since.TryAdd(account, undone.Timestamp);
+            _since = line.Timestamp;
         }
     }
 
-    /// <summary>A warning that names such accounts; null for none.</summary>
-    public async Task<string?> FindWarningAsync(string fileId, CancellationToken cancel)
+    /// <summary>A transaction of such a file that is not reversed; null for none.</summary>
+    public async Task<TransactionDetails?> FindAsync(CancellationToken cancel)
     {
-        var accounts = new List<string>();
-        foreach (var (account, since) in _since.OrderBy(pair => pair.Key.Value, StringComparer.Ordinal).Take(MaxAccounts))
+        var queries = _accounts.Count > FewAccounts ? [new()] : _accounts.Select(account => new TransactionQuery { Account = account });
+        foreach (var query in queries)
         {
-            var later = client.ListTransactionsAsync(ledger, new TransactionQuery { Account = account }, cancellationToken: cancel)
-                .Take(MaxPostings).TakeWhile(known => known.Timestamp > since).Where(known => known.ReversedBy is null);
-            if (await later.AnyAsync(known => (ImportedLine.FileOf(known.Metadata) ?? fileId) != fileId, cancel))
+            var later = client.ListTransactionsAsync(ledger, query, cancellationToken: cancel).TakeWhile(known => known.Timestamp > _since);
+            if (await later.FirstOrDefaultAsync(IsOfOtherFile, cancel) is { } found)
             {
-                accounts.Add($"'{account}'");
+                return found;
             }
         }
 
-        return accounts.Count == 0 ? null
-            : $"later files were imported into {string.Join(", ", accounts)}. "
-                + "Lines that they share with this file are reversed too: import those files again to bring them back";
+        return null;
     }
+
+    private bool IsOfOtherFile(TransactionDetails known) => known.ReversedBy is null
+        && ImportedLine.FileOf(known.Metadata) is { } file && !_files.Contains(file)
+        && known.Transfers.Any(transfer => _accounts.Contains(transfer.Debit) || _accounts.Contains(transfer.Credit));
 }

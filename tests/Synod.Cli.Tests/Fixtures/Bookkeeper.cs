@@ -33,7 +33,7 @@ public sealed partial class Bookkeeper : IAsyncLifetime, IDisposable
         $"import {_directory.Write("file", file)} --suggest {MapOf(account)} --account {account} --asset EUR --yes {answers}");
 
     /// <summary>Suggests the mapping of "bank" with only some options: by default, it neither names the account nor confirms.</summary>
-    internal Task SuggestPlainlyAsync(string file, string answers = "") =>
+    internal Task<CliRun> SuggestPlainlyAsync(string file, string answers = "") =>
         RunAsync($"import {_directory.Write("file", file)} --suggest {MapOf("bank")} --asset EUR {answers}".TrimEnd());
 
     /// <summary>Runs a command on a file by an account's mapping. A null code accepts open and refused lines.</summary>

@@ -8,6 +8,7 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
     private const string Running = "Date,Text,Amount,Balance\n";
     private const string Fee = "2025-11-28,Account fee,-9.00\n";
     private const string Shared = "2025-11-05,Coffee,-3.50\n2025-11-10,Paper,-120.00\n";
+    private const string SharedRunning = "2025-11-05,Coffee,-3.50,196.50\n2025-11-10,Paper,-120.00,76.50\n";
     private const string Early = Header + "2025-11-01,Rent,-800.00\n" + Shared;
     private const string Late = Header + Shared + "2025-11-18,Power,-210.00\n";
 
@@ -136,24 +137,99 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         await books.SuggestAsync("bank", Late);
 
         await books.RunAsync("import", "bank", Late, 5, "1 new, 0 already there, 2 refused", "another file brought this line");
-        await books.RunAsync("import undo", account, Early, 0, "3 undone");
+        await books.RunAsync("import undo --yes", account, Early, 0, "3 undone");
         await books.RunAsync("import", "bank", Late, 0, "2 new, 1 already there");
 
         Assert.Equal(-333.50m, await books.BalanceAsync("bank"));
     }
 
     [Fact]
-    public async Task An_undo_warns_that_a_later_file_may_lose_shared_lines()
+    public async Task An_undo_takes_no_lines_from_a_later_file_without_a_yes()
     {
         await books.BeginAsync();
         await books.SuggestAsync("bank", Early);
         await books.RunAsync("import", "bank", Early, 0);
         await books.RunAsync("import", "bank", Late, 0, "1 new, 2 already there");
 
-        await books.RunAsync("import undo", "bank", Early, 0, "3 undone", "later files were imported into 'bank'");
-        await books.RunAsync("import", "bank", Late, 0, "2 new, 1 already there");
+        await books.RunAsync("import undo", "bank", Early, 2, "Nothing was undone", "--yes");
+        Assert.Equal(-1133.50m, await books.BalanceAsync("bank"));
 
-        Assert.DoesNotContain("later files", (await books.RunAsync("import undo", "bank", Late, 0)).Error, StringComparison.Ordinal);
+        await books.RunAsync("import undo --yes", "bank", Early, 0, "3 undone");
+        await books.RunAsync("import", "bank", Late, 0, "2 new, 1 already there");
+        await books.RunAsync("import undo", "bank", Early, 0, "0 undone", "2 kept");
+        Assert.Equal(-333.50m, await books.BalanceAsync("bank"));
+    }
+
+    [Fact]
+    public async Task An_undo_counts_one_reversal_for_two_lines_with_one_id()
+    {
+        const string First = "Date,Transaction ID,Text,Amount\n2025-11-01,TX100001,Rent,-800.00\n2025-11-02,TX100002,Tea,-4.00\n";
+        const string File = First + "2025-11-03,TX100002,Hat,-40.00\n";
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", First);
+        await books.RunAsync("import", "bank", File, 5, "2 new, 0 already there, 1 refused");
+
+        await books.RunAsync("import undo", "bank", File, 0, "2 undone");
+    }
+
+    [Fact]
+    public async Task Payments_undone_files_and_files_of_other_accounts_do_not_stop_an_undo()
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Early);
+        await books.SuggestAsync("savings", Header + Fee);
+        await books.RunAsync("import", "bank", Early, 0);
+        await books.RunAsync("import", "bank", Late, 0);
+        await books.RunAsync("import", "savings", Header + Fee, 0);
+        await books.PayAsync("sale", 7, "2025-11-22");
+
+        await books.RunAsync("import undo", "bank", Late, 0, "1 undone");
+        await books.RunAsync("import undo", "bank", Early, 0, "3 undone");
+    }
+
+    [Theory]
+    [InlineData("2025-11-02,Tea,-4.00,46.00\n2025-11-12,Hat,-40.00,6.00\n", 5, "0 new, 0 already there, 2 refused")]
+    [InlineData("2025-11-10,Tea,-4.00,72.50\n2025-11-12,Hat,-40.00,32.50\n", 0, "2 new")]
+    [InlineData("2025-11-02,Tea,-4.00,200.00\n" + SharedRunning + "2025-11-12,Hat,-40.00,36.50\n", 0, "2 new, 2 already there")]
+    public async Task A_table_whose_balances_leave_no_room_for_earlier_imports_is_of_another_account(string lines, int code, string outcome)
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Running + SharedRunning);
+        await books.RunAsync("import", "bank", Running + SharedRunning, 0, "2 new");
+
+        await books.RunAsync("import", "bank", Running + lines, code, outcome);
+    }
+
+    [Theory]
+    [InlineData(Running + "2025-11-01,Tea,4.00,104.00\n2025-11-02,Hat,40.00,144.00\n2025-11-03,Thanks,-30.00,114.00\n")]
+    [InlineData("Date,Text,Type,Amount,Balance\n2025-11-01,Tea,Zqa,4.00,104.00\n2025-11-02,Hat,Zqa,40.00,144.00\n"
+        + "2025-11-03,Thanks,Zqb,30.00,114.00\n")]
+    public async Task Balances_do_not_prove_that_the_purchases_on_a_card_are_income(string card)
+    {
+        await books.BeginAsync();
+        var asked = await books.SuggestPlainlyAsync(card, "--yes");
+        Assert.Contains("with --balances debt, line 2 takes 4.00 EUR out of bank", asked.Out, StringComparison.Ordinal);
+        await books.RunAsync("import", "bank", card, 2);
+
+        await books.SuggestPlainlyAsync(card, "--balances debt");
+        await books.RunAsync("import", "bank", card, 0, "3 new");
+
+        Assert.Equal(-14, await books.BalanceAsync("bank"));
+    }
+
+    [Theory]
+    [InlineData(Running + "2025-11-01,Sale,4.00,104.00 CR\n2025-11-02,Sale,40.00,144.00 CR\n", "")]
+    [InlineData(Running + "2025-11-01,Sale,4.00,104.00\n2025-11-02,Sale,40.00,144.00\n", "--positive in")]
+    [InlineData(Running + "2025-11-01,Sale,4.00,104.00\n2025-11-02,Sale,40.00,144.00\n", "--balances funds")]
+    [InlineData("Date,Text,Credit,Debit,Balance\n2025-11-01,Sale,4.00,,104.00\n2025-11-02,Sale,40.00,,144.00\n", "")]
+    public async Task A_rising_balance_raises_no_question_if_something_gives_the_direction(string file, string answers)
+    {
+        await books.BeginAsync();
+        await books.SuggestPlainlyAsync(file, answers);
+
+        await books.RunAsync("import", "bank", file, 0, "2 new");
+
+        Assert.Equal(44, await books.BalanceAsync("bank"));
     }
 
     [Theory]

@@ -88,7 +88,8 @@ public sealed class OverlapTests : IAsyncLifetime, IDisposable
         Assert.StartsWith("0 new, 1 already there", (await _server.RunAsync("import", file, "--map", map)).Out, StringComparison.Ordinal);
         Assert.Contains(
             "line 2: similar-transaction: bank:cdb584acaa4d06fd", await ImportAsync(Header + Rent + Tea), StringComparison.Ordinal);
-        Assert.StartsWith("1 undone", (await _server.RunAsync("import", "undo", "--map", map, file)).Out, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Usage, (await _server.RunAsync("import", "undo", "--map", map, file)).Code);
+        Assert.StartsWith("1 undone", (await _server.RunAsync($"import undo --yes --map {map} {file}")).Out, StringComparison.Ordinal);
         Assert.StartsWith("1 new, 1 already there, 0 refused", await ImportAsync(Header + Rent + Tea), StringComparison.Ordinal);
     }
 
