@@ -47,6 +47,8 @@ internal sealed record Statements(byte[] Content, string Answers, string Balance
             "", "bank -3140 EUR/2", 1),
         ["a line for Excel"] = Of(
             "sep=;\n" + (Header + "2026-02-03,A1,Debit,31.40,EUR,A,a\n").Replace(',', ';'), "", "bank -3140 EUR/2", 1),
+        ["a line for Excel that names no separator"] = Of(
+            "sep=\n" + Header + "2026-02-03,A1,Debit,31.40,EUR,A,a\n", "", "bank -3140 EUR/2", 1),
         ["rows of bare separators"] = Of(Header + "2026-02-03,A1,Debit,31.40,EUR,A,a\n,,,,,,\n,,,,,,\n", "", "bank -3140 EUR/2", 1),
         ["a name that stands twice"] = Of(
             "Date,Reference,Type,Balance,Currency,Amount,Currency,Payee\n2026-02-03,A1,Debit,60.00,EUR,31.40,EUR,A\n",

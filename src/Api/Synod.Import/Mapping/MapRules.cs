@@ -16,8 +16,7 @@ internal static class MapRules
 
     public static void CheckMarks(string delimiter, string quote)
     {
-        if (delimiter.Length != 1 || quote.Length != 1 || delimiter == quote
-            || (delimiter + quote).Any(c => c is not ('\t' or (>= ' ' and <= '~'))))
+        if (delimiter.Length != 1 || quote.Length != 1 || !CsvStyle.AreMarks(delimiter[0], quote[0]))
         {
             throw new FormatException("the delimiter and the quote must be two different characters, each printable ASCII or a tab");
         }

@@ -7,7 +7,13 @@ namespace Synod.Import;
 /// <param name="Delimiter">The character between two fields.</param>
 /// <param name="Quote">The character around a field that has a delimiter in it.</param>
 /// <param name="HasBreaksInCells">True if a quoted field may go on in the next line.</param>
-internal sealed record CsvStyle(char Delimiter, char Quote, bool HasBreaksInCells);
+internal sealed record CsvStyle(char Delimiter, char Quote, bool HasBreaksInCells)
+{
+    /// <summary>True if the reader accepts these characters: they differ, and each is printable ASCII or a tab.</summary>
+    public static bool AreMarks(char delimiter, char quote) => delimiter != quote && IsMark(delimiter) && IsMark(quote);
+
+    private static bool IsMark(char character) => character is '\t' or (>= ' ' and <= '~');
+}
 
 /// <summary>
 /// Reads a CSV file (RFC 4180). A quote that is not closed spoils its own line only: if it ran on, it would swallow the good lines after

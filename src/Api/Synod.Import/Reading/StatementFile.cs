@@ -123,8 +123,12 @@ internal sealed class StatementFile
         using var text = Text(style);
         var start = new char[32];
         var first = new string(start, 0, text.ReadBlock(start)).Trim('"');
-        char? named = first.StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && first.Length > 4 ? first[4] : style.Delimiter;
-        return named is { } delimiter ? [delimiter] : Delimiters;
+        if (first.StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && first.Length > 4 && CsvStyle.AreMarks(first[4], style.Quote))
+        {
+            return [first[4]];
+        }
+
+        return style.Delimiter is { } delimiter ? [delimiter] : [.. Delimiters.Where(usual => usual != style.Quote)];
     }
 
     private TableReading OfText(FileStyle style, char delimiter) => new(
