@@ -78,9 +78,6 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
         }
     }
 
-    /// <summary>Makes the run incomplete because of damage in the target.</summary>
-    public void AddFault(string fault) => _faults.Add(fault);
-
     private static bool HasNoMajority(IReadOnlyList<AuditedAcceptor> set) =>
         set.Count(acceptor => acceptor.Votes is not null) < Quorum.Majority(set.Count);
 

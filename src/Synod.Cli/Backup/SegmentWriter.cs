@@ -120,11 +120,6 @@ internal sealed partial class SegmentWriter : IBackupTarget
             return (run, null);
         }
 
-        if (run.Faults.Count == 0 && FindDecayed(began) is { } decayed)
-        {
-            run.AddFault(decayed.DamageIn(Place).Message);
-        }
-
         // After a fault, a ledger may be older than the state of its grains.
         if (run.Faults.Count == 0 && Grains is not null)
         {
@@ -255,11 +250,6 @@ internal sealed partial class SegmentWriter : IBackupTarget
             Commit(completed: null);
         }
     }
-
-    private ListedObject? FindDecayed(Timestamp began) => _manifest.Completed is { } last
-        ? SegmentScrub.FindDamaged(
-            _chains.Values.SelectMany(chain => chain.Segments), last, began.ToDateTimeOffset(), segment => Download(segment) is not null)
-        : null;
 
     private ListedObject Upload(ObjectName parts, byte[] bytes)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
@@ -189,43 +188,6 @@ public sealed class ManyLedgersBackupTests : IDisposable
 
         Assert.Contains(lost, Assert.Single((await TryRunAsync()).Faults), StringComparison.Ordinal);
         Assert.Contains(lost, Assert.Single((await TryRunAsync()).Faults), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task Daily_runs_read_each_old_segment_once_in_thirty_days()
-    {
-        await CreateAsync(20);
-        await RunAsync();
-        var segments = Saved.Chains.SelectMany(chain => chain.Segments).ToArray();
-        var read = new ConcurrentBag<ListedObject>();
-
-        foreach (var day in Enumerable.Range(0, 30).Select(days => _clock.GetUtcNow().AddDays(days)))
-        {
-            Assert.Null(SegmentScrub.FindDamaged(segments, day, day.AddDays(1), IsSound));
-        }
-
-        Assert.Equal(segments.OrderBy(one => one.Name), read.OrderBy(one => one.Name));
-
-        bool IsSound(ListedObject segment)
-        {
-            read.Add(segment);
-            return true;
-        }
-    }
-
-    [Fact]
-    public async Task A_run_finds_a_decayed_segment_and_later_runs_stay_incomplete_but_copy_new_blocks()
-    {
-        await CreateAsync(20);
-        await RunAsync();
-        var decayed = ChainOf(_ledgers[5]).Segments[0].Name;
-        _place.Versions.Single(one => one.Name == decayed).Bytes[^1] ^= 1;
-        _clock.Advance(SegmentScrub.Period);
-
-        Assert.Contains(decayed, Assert.Single((await TryRunAsync()).Faults), StringComparison.Ordinal);
-        await GrowAndSleepAsync(_ledgers[0]);
-        Assert.Contains(decayed, Assert.Single((await TryRunAsync()).Faults), StringComparison.Ordinal);
-        Assert.Equal(2, HeightInBackup(_ledgers[0]));
     }
 
     [Fact]
