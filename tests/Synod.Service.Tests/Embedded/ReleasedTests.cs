@@ -42,6 +42,8 @@ public sealed class ReleasedTests
 
         SubmitTransaction[] retries = [open with { Replaces = replaced.Id }, posted, voided, expired, Reserve("new")];
         string?[] codes = [null, null, ProblemCodes.AlreadyVoided, ProblemCodes.AlreadyExpired, null];
+        Assert.Equal(ProblemCodes.AlreadyVoided, (await RefusalOf(client.SubmitBatchAsync(Shop, retries, atomic: true))).Code);
+        Assert.Null(await client.FindTransactionAsync(Shop, retries[^1].Id));
         Assert.Equal(codes, await CodesOf(client.SubmitManyAsync(Shop, retries)));
         Assert.Equal(codes, await CodesOf(client.SubmitBatchAsync(Shop, retries, atomic: true)));
         Assert.Equal(codes[1..], await CodesOf(client.SubmitBulkAsync(Shop, retries[1..])));

@@ -35,7 +35,9 @@ internal sealed partial class PendingBlock
         var entries = target.EntryCount;
         var start = _executed.Count;
         target.ActFor(source.Author);
-        var atomic = source.Validity.IsAtomic ? new AtomicBatchRule(target.FirstIndex + (ulong)entries) : null;
+        var atomic = source.Validity.IsAtomic
+            ? new AtomicBatchRule(target.FirstIndex + (ulong)entries, id => target.FindResolution(id, history))
+            : null;
         var refunds = source.Validity.IsAtomic ? new LapsedRefundRule(target) : null;
         var previewBytes = 0L;
         for (var item = first; item < first + count; item++)

@@ -260,6 +260,9 @@ public sealed partial class BlockDraft
     /// <summary>True if the block so far changes the <see cref="History"/> of a transaction.</summary>
     public bool Concerns(TransactionId id) => Overlay.Concerns(id);
 
+    /// <summary>The entry that has ended a pending transaction, up to the block's entries so far; null if there is none.</summary>
+    public ResolutionEntry? FindResolution(TransactionId id, History history) => Overlay.Find(id, history)?.Resolution;
+
     /// <summary>A setting as it is after the block's entries so far; null if there is none of that name.</summary>
     public Setting? FindSetting(string name) => Overlay.Settings.GetValueOrDefault(name);
 

@@ -1,4 +1,5 @@
 using Synod.Engine.Ledgers;
+using Synod.Engine.Shards;
 
 namespace Synod.Engine.Hosts;
 
@@ -42,7 +43,8 @@ public static class ReleasedRetries
         List<(int, TransactionId)>? retries = null;
         for (var i = 0; i < results.Count; i++)
         {
-            if (!CommandResults.IsNew(results, i, out _) && results[i] is CommandResult.Done && ReservedBy(commands[i]) is { } id)
+            var isRetry = !CommandResults.IsNew(results, i, out _) && results[i] is CommandResult.Done;
+            if (isRetry && ReleasedPending.CreatedBy(commands[i]) is { } id)
             {
                 retries ??= [];
                 retries.Add((i, id));
@@ -51,13 +53,6 @@ public static class ReleasedRetries
 
         return retries;
     }
-
-    private static TransactionId? ReservedBy(Command command) => command switch
-    {
-        SubmitTransaction { Pending: not null } submit => submit.Id,
-        ReverseTransaction { Pending: not null } refund => refund.Id,
-        _ => null,
-    };
 
     private static TransactionId? ReleasedBy(Command command) => command switch
     {
@@ -71,8 +66,9 @@ public static class ReleasedRetries
     {
         try
         {
-            var view = await ledgers.AskAsync(ledger, new FindTransaction(id), cancellationToken);
-            return RefusalOf(id, view?.Resolution) is { } refusal ? new CommandResult.Refused(refusal) : null;
+            // The shard's leader has just responded to the retry, so its state needs no further confirmation.
+            var view = await ledgers.AskAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken);
+            return ReleasedPending.RefusalOf(id, view?.Resolution) is { } refusal ? new CommandResult.Refused(refusal) : null;
         }
         catch (UnavailableException e)
         {
@@ -80,13 +76,4 @@ public static class ReleasedRetries
                 $"The pending transaction '{id}' exists, but its status cannot be read now. Repeat it with the same id.", e));
         }
     }
-
-    private static Refusal? RefusalOf(TransactionId id, ResolutionEntry? end) => end switch
-    {
-        PendingVoided { ReplacedBy: { } successor } =>
-            new(RefusalCode.AlreadyReplaced, $"The pending transaction '{id}' was replaced by '{successor}'.") { ReplacedBy = successor },
-        PendingVoided => new(RefusalCode.AlreadyVoided, $"The pending transaction '{id}' was voided."),
-        PendingExpired => new(RefusalCode.AlreadyExpired, $"The pending transaction '{id}' has expired."),
-        _ => null,
-    };
 }

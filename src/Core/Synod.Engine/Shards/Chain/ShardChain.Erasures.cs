@@ -48,7 +48,7 @@ internal sealed partial class ShardChain
 
     /// <seealso href="docs/operate/repair.md#rebuild-the-index"/>
     [LoggerMessage(
-        EventId = 2222, Level = LogLevel.Warning,
+        EventId = 2223, Level = LogLevel.Warning,
         Message = "The index of {Shard} may keep hashes of erased metadata until it is rebuilt: {Reason}")]
     private static partial void LogTermsNotErased(ILogger log, ShardKey shard, string reason);
 }
