@@ -122,20 +122,23 @@ public class SearchCostTests
         var pending = Pay("open", "world", "a", 2 * Captures, new PendingTerms(null));
         await server.SubmitOneAsync(pending);
         await SubmitAsync(server, Enumerable.Range(0, 200).Select(n => Sale($"before-{n}")));
-        await server.SubmitOneAsync(Sale("named") with { Reference = Reference.Parse("rare") });
+        await server.SubmitOneAsync(Sale("order") with { Metadata = Pairs(("order", "7")) });
         var cursor = ChainPlace.Of(((CommandResult.Done)await server.SubmitOneAsync(Sale("between"))).Place);
         for (var n = 0; n < Captures; n++)
         {
-            await server.SubmitOneAsync(new CapturePending(TransactionId.Parse($"part-{n}"), pending.Id, [new Amount(1)]));
+            await SubmitAsync(server, [new CapturePending(TransactionId.Parse($"part-{n}"), pending.Id, [new Amount(1)])]);
         }
 
+        // A restart empties the cache of blocks.
+        await server.DrainAsync();
+        server = await machine.StartAsync();
         var blocks = 0;
         Array.ForEach(machine.Stores, store => store.AfterRange = range =>
         {
             blocks += range.Count;
             return Task.FromResult(range);
         });
-        var search = new ListTransactions(new() { Reference = Reference.Parse("rare") }, cursor, 10, PartOf: pending.Id);
+        var search = new ListTransactions(new() { Metadata = Pairs(("order", "7")) }, cursor, 10, PartOf: pending.Id);
         var page = await server.AskAsync(Bank, search, default);
 
         Assert.Empty(page.Transactions);
