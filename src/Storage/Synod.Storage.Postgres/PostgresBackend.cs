@@ -93,9 +93,12 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
                 await database.WriteAsync([new($"delete from {pieces}", prefixes)], Timeouts.IndexTransfer, cancellationToken);
             }
         }
-        catch (StoreException)
+        catch (StoreException e)
         {
-            // The erasure reports this database's acceptor as missing. The shard's next erasure tries again.
+            throw new StoreException(
+                $"A server may keep an old index of {shard} in {database.Schema}.piece. If that server has left the store, "
+                + $"restart this process without its URL. {e.Message}",
+                e);
         }
     }
 

@@ -52,7 +52,12 @@ public sealed class PostgresBackendTests(SharedPostgres postgres) : IAsyncLifeti
         await using var local = await OpenAsync(isLocal: true);
         Assert.Equal("1 10", await ListShardsAsync());
 
-        await local.Index.EraseTermsAsync(shards[0], [], default);
+        await postgres.Server.SqlAsync($"alter table {Schema}.piece rename to away");
+        await Assert.ThrowsAsync<StoreException>(async () => await local.Index.DeleteUnusedCopyAsync(shards[0], default));
+        await Assert.ThrowsAsync<StoreException>(async () => await local.Index.DropAsync(shards[1], default));
+        await postgres.Server.SqlAsync($"alter table {Schema}.away rename to piece");
+
+        await local.Index.DeleteUnusedCopyAsync(shards[0], default);
         Assert.Equal("10", await ListShardsAsync());
         await local.Index.DropAsync(shards[1], default);
         Assert.Equal("none", await ListShardsAsync());

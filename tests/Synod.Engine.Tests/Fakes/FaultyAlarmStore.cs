@@ -18,6 +18,9 @@ internal sealed class FaultyAlarmStore : IAlarmStore
     /// <summary>Called before a note is written or deleted.</summary>
     public Action BeforeNoteChange { get; set; } = () => { };
 
+    /// <summary>Called before notes are listed.</summary>
+    public Action BeforeNoteList { get; set; } = () => { };
+
     /// <summary>The damage that every request meets.</summary>
     public IReadOnlyList<string> Damage { get; set; } = [];
 
@@ -80,8 +83,11 @@ internal sealed class FaultyAlarmStore : IAlarmStore
         _rows.ReadNoteAsync(name, cancellationToken);
 
     public ValueTask<IReadOnlyList<StoreNote>> ReadNotesAsync(
-        string after, string before, int limit, CancellationToken cancellationToken) =>
-        _rows.ReadNotesAsync(after, before, limit, cancellationToken);
+        string after, string before, int limit, CancellationToken cancellationToken)
+    {
+        BeforeNoteList();
+        return _rows.ReadNotesAsync(after, before, limit, cancellationToken);
+    }
 
     public ValueTask DeleteNoteAsync(string name, CancellationToken cancellationToken)
     {

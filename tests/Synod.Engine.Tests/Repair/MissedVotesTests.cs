@@ -287,6 +287,31 @@ public sealed class MissedVotesTests
         Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
     }
 
+    [Fact]
+    public async Task A_leader_that_cannot_read_the_notes_of_erasures_takes_payments_and_no_metadata_update_until_it_can()
+    {
+        await using var rig = await Rig.StartAsync(maySleep: false);
+        var id = TransactionId.Parse("gift");
+        Assert.True(Metadata.TryCreate([new("name", "Lovelace")], out var name, out _));
+        Assert.True(Metadata.TryCreate([new("state", "checked")], out var state, out _));
+        await rig.Server.SubmitOneAsync(Pay("gift", "world", "a", 1) with { Metadata = name });
+        await Simulated.AdvanceAsync(Soon);
+        rig.Store[1].BeforeWrite = (_, _, _) => throw new StoreException("Read-only.");
+        await rig.Server.EraseMetadataAsync(Bank, new(id), default);
+        BeforeNoteLists(() => throw new StoreException("The table is away."));
+        await rig.RestartAsync();
+
+        var results = await rig.Server.SubmitAsync(Bank, [new ChangeMetadata(id, state), Pay("tip", "world", "a", 1)], default);
+        Assert.IsType<CommandResult.Failed>(results[0]);
+        Assert.IsType<CommandResult.Done>(results[1]);
+
+        BeforeNoteLists(() => { });
+        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state));
+        Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+
+        void BeforeNoteLists(Action action) => Array.ForEach([1, 2, 3], number => rig.Store[number].Alarms.BeforeNoteList = action);
+    }
+
     [Theory]
     [InlineData("nothing")]
     [InlineData("sleep")]

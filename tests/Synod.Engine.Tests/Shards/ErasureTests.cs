@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Synod.Engine.Tests.Machine;
+using Synod.Consensus;
 using Synod.Ledger;
 using Synod.Storage.Memory;
 
@@ -193,6 +194,67 @@ public class ErasureTests
         Assert.False(await HasTermAsync(index, "note", "flowers"));
         Assert.False(await HasTermAsync(index, "from", "Charles"));
         Assert.True(await HasTermAsync(index, "note", "checked"));
+    }
+
+    [Fact]
+    public async Task A_standby_keeps_the_terms_of_live_metadata_when_an_old_erasure_is_recorded_again()
+    {
+        await using var machine = new Machine(3);
+        var server = await StartAsync(machine);
+        var index = new FaultyShardIndex();
+        var standby = StandbyOn(machine, index);
+        await standby.CatchUpAsync(default);
+        await EraseAsync(server, Gift);
+        await standby.CatchUpAsync(default);
+        var record = standby.Chain.State.Settings[MetadataErased.SettingName];
+        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")));
+        await EraseAsync(server, Ada);
+        await standby.CatchUpAsync(default);
+
+        var again = new ChangeSetting(
+            MetadataErased.SettingName, record.Value, standby.Chain.State.Settings[MetadataErased.SettingName].Position);
+        Assert.IsType<CommandResult.Done>((await server.Shards.Single(shard => shard.Key == BankShard).SubmitAsync([again], default))[0]);
+        await standby.CatchUpAsync(default);
+
+        Assert.False(await HasTermAsync(index, "note", "flowers"));
+        Assert.True(await HasTermAsync(index, "note", "checked"));
+    }
+
+    [Fact]
+    public async Task A_standby_drops_the_terms_of_other_transactions_than_one_in_a_damaged_block()
+    {
+        await using var machine = new Machine(3);
+        var server = await StartAsync(machine);
+        await server.SubmitOneAsync(Pay("tip", "world", "ada", 1) with { Metadata = MetadataOf("note", "thanks") });
+        var index = new FaultyShardIndex();
+        var standby = StandbyOn(machine, index);
+        await standby.CatchUpAsync(default);
+        var tip = new Slot(standby.Height);
+        await EraseAsync(server, new MetadataOwner(TransactionId.Parse("tip")));
+        await EraseAsync(server, Gift);
+        foreach (var store in machine.Stores)
+        {
+            store.FlipBit(BankShard, tip, 30);
+        }
+
+        await standby.CatchUpAsync(default);
+
+        Assert.True(await HasTermAsync(index, "note", "thanks"));
+        Assert.False(await HasTermAsync(index, "note", "flowers"));
+    }
+
+    [Fact]
+    public async Task An_erasure_that_misses_the_former_index_erases_the_votes_and_does_not_report_success()
+    {
+        await using var machine = new Machine(3);
+        var server = await StartAsync(machine);
+        machine.Index.OnDeleteUnusedCopy = () => throw new StoreException("Away.");
+
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => EraseAsync(server, Gift));
+        Assert.Empty(Finds(machine, "flowers"));
+
+        machine.Stores[0].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
+        Assert.Equal((1, 1), await EraseAsync(server, Gift));
     }
 
     [Fact]

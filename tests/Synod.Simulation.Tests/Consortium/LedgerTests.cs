@@ -95,6 +95,28 @@ public class LedgerTests
     }
 
     [SimulatedFact]
+    public async Task A_restarted_member_hides_the_metadata_of_an_acceptor_that_missed_its_erasure()
+    {
+        await using var all = await Consortium.FoundAsync();
+        var (member, votes) = (all[1], all[1].Store.Acceptors);
+        await member.DoAsync(Pay("bolt:1", "bolt:cash", "cargo:cash") with { Metadata = Pairs(("payer", "a secret")) });
+        await RestartAsync([null, votes[1], votes[2]]);
+        Assert.Equal([1], (await member.Ledgers.EraseMetadataAsync(Name, new(TransactionId.Parse("bolt:1")), default))!.MissingAcceptors);
+
+        await RestartAsync(votes);
+
+        Assert.Null(await member.MetadataAsync("bolt:1"));
+
+        async Task RestartAsync(IReadOnlyList<ISlotStore?> reachable)
+        {
+            await member.CrashAsync();
+            member.Acceptors = StoreAcceptors.Fixed(reachable);
+            await member.StartAsync();
+            await member.UntilItTakesPartAsync();
+        }
+    }
+
+    [SimulatedFact]
     public async Task Changes_of_metadata_are_merged_and_compared_by_the_member_that_has_it()
     {
         await using var all = await Consortium.FoundAsync();

@@ -28,6 +28,9 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
     /// <summary>Called before a scan for the search terms of erased metadata.</summary>
     public Action BeforeTermScan { get; set; } = () => { };
 
+    /// <summary>Called in place of deleting a shard from the store's former index.</summary>
+    public Action OnDeleteUnusedCopy { get; set; } = () => { };
+
     public Action BeforeBlockOfEntry { get; set; } = () => { };
 
     /// <summary>Called with the number of accounts before their totals are looked up.</summary>
@@ -82,6 +85,12 @@ internal sealed class FaultyShardIndex : IShardIndex, ILateCheckpoints, IDropNot
         IsOlder
             ? new(new FoundEntries([], before))
             : CountAsync(_rows.FindEntriesAsync(shard, term, before, limit, cancellationToken), found => found.Entries.Count);
+
+    public ValueTask DeleteUnusedCopyAsync(ShardKey shard, CancellationToken cancellationToken)
+    {
+        OnDeleteUnusedCopy();
+        return default;
+    }
 
     public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken)
     {

@@ -26,6 +26,11 @@ internal sealed class MemberChain(
     /// <summary>Looks up the data from earlier blocks that the given commands need, such as the transactions that they refer to.</summary>
     public async ValueTask<History> HistoryAsync(IReadOnlyList<TakenCommands> commands, CancellationToken cancellationToken)
     {
+        if (blocks.LacksNotes && commands.SelectMany(EarlierTransactions.MetadataUpdatesIn).Any())
+        {
+            await blocks.HideNotedAsync(cancellationToken);
+        }
+
         var (history, lookUp) = await earlier.ForAsync(commands, State, null, cancellationToken);
         (lookUp as IDisposable)?.Dispose();
         return history;

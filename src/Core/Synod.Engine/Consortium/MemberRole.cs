@@ -163,6 +163,7 @@ internal sealed partial class MemberRole : IShardRole
         // only blocks that the consortium has decided.
         await _proposer.RecoverAsync(yields: false, cancellationToken);
         _chain.CheckIndexIsNotAhead();
+        await _parts.Blocks.HideEarlierErasuresAsync(_chain.State, cancellationToken);
         if (_chain.State.Height == 0 && _member is not null)
         {
             var first = MemberBlocks.First(_chain.State, _member.Given.Membership.ReadHistory()[0].Members!);

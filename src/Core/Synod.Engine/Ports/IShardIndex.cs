@@ -118,6 +118,13 @@ public interface IShardIndex
     ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken) => default;
 
     /// <summary>
+    /// Deletes a shard from a shared index that the store had before this one, since erasures do not change that index. It is part of
+    /// <see cref="DropAsync"/> too.
+    /// </summary>
+    /// <exception cref="StoreException">Some of the data may remain.</exception>
+    ValueTask DeleteUnusedCopyAsync(ShardKey shard, CancellationToken cancellationToken) => default;
+
+    /// <summary>
     /// Reads up to <paramref name="limit"/> lines of an account's statement, newest first. Only entries before tree position
     /// <paramref name="before"/> are included.
     /// </summary>

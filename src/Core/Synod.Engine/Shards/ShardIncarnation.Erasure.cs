@@ -86,6 +86,15 @@ internal sealed partial class ShardIncarnation
             entries = [.. current!.Except(erased)];
         }
 
+        try
+        {
+            await _chain.Index.DeleteUnusedCopyAsync(Key, CancellationToken.None);
+        }
+        catch (StoreException) when (missing.Count + retired.Count > 0)
+        {
+            // That index is on an acceptor's server, and the response reports the erasure as incomplete.
+        }
+
         return new MetadataErasure(erased.Count, [.. missing]) { RetiredAcceptors = retired.Count == 0 ? null : [.. retired] };
     }
 

@@ -25,6 +25,9 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
 
     public MemoryStore Store { get; private set; } = new(acceptors: 3);
 
+    /// <summary>The acceptors of its next start; null for all of its store's, without notes of missed erasures.</summary>
+    public StoreAcceptors? Acceptors { get; set; }
+
     public LocalLedgers Ledgers { get; private set; } = null!;
 
     public Shard Shard => Ledgers.Shards.Last();
@@ -60,13 +63,12 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
         }
 
         _files = new MemberFiles(data, this);
-        Ledgers = new LocalLedgers(
-            new HostPorts(
-                [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, consortium.Entropy, this, Store.Origin)
-            {
-                Memberships = isMember ? _files : null,
-            },
-            Options, NullLoggerFactory.Instance);
+        var ports = new HostPorts(
+            [.. Store.Acceptors.Select(StoredAcceptor.Over)], Store.Index, Store.Signer, consortium.Entropy, this, Store.Origin)
+        {
+            Memberships = isMember ? _files : null,
+        };
+        Ledgers = new LocalLedgers(ports with { Acceptors = Acceptors ?? ports.Acceptors }, Options, NullLoggerFactory.Instance);
         await Ledgers.StartAsync(default);
         if (isMember && joins)
         {

@@ -14,9 +14,6 @@ internal sealed partial class ChosenBlocks(
     private readonly CachedBlocks _cached = new(cache, time);
     private readonly BlockOutlines _outlines = new(cache.Outlines);
 
-    // Guarded by _lock. By a block's height, the positions in it whose erased metadata an acceptor may still have.
-    private readonly Dictionary<ulong, HashSet<int>> _hidden = [];
-
     /// <summary>Returns the block at a height; null if the index has no block there.</summary>
     /// <exception cref="CorruptRecordException">No acceptor has the block that the index names.</exception>
     public async ValueTask<ReadBlock?> AtAsync(ulong height, CancellationToken cancellationToken)
@@ -101,17 +98,6 @@ internal sealed partial class ChosenBlocks(
         }
     }
 
-    /// <summary>
-    /// Leaves the metadata of some entries out of a block, whichever acceptor it is read from. Call <see cref="Forget"/> afterwards.
-    /// </summary>
-    public void Hide(ulong height, IEnumerable<int> positions)
-    {
-        lock (_lock)
-        {
-            _hidden[height] = [.. _hidden.GetValueOrDefault(height) ?? [], .. positions];
-        }
-    }
-
     private static bool IsChosen(Vote vote, BlockRow row) => BlockCodec.TryReadHash(vote.Value, out var hash) && hash == row.Hash;
 
     private async ValueTask<BlockRow> RowOfAsync(ulong entry, CancellationToken cancellationToken) =>
@@ -156,14 +142,6 @@ internal sealed partial class ChosenBlocks(
         {
             index.Damage.NoteBlock(row.Height, e);
             throw;
-        }
-    }
-
-    private HashSet<int>? FindHidden(ulong height)
-    {
-        lock (_lock)
-        {
-            return _hidden.GetValueOrDefault(height);
         }
     }
 

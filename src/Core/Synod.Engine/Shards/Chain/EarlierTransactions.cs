@@ -14,6 +14,20 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     /// </summary>
     public const int MaxBytes = 8 << 20;
 
+    /// <summary>Returns the commands that copy a transaction's earlier metadata. An atomic batch with one is returned whole.</summary>
+    public static TakenCommands[] MetadataUpdatesIn(TakenCommands commands)
+    {
+        var (source, first, count) = commands;
+        if (source.AreColumns)
+        {
+            return [];
+        }
+
+        TakenCommands[] updates =
+            [.. Enumerable.Range(first, count).Where(i => source[i] is ChangeMetadata).Select(i => new TakenCommands(source, i, 1))];
+        return updates.Length > 0 && source.Validity.IsIndivisible ? [commands] : updates;
+    }
+
     /// <summary>Reads the facts of earlier blocks that a batch of commands needs.</summary>
     /// <param name="state">
     /// The state on which the commands will be executed. The index may be ahead of this state if a newer leader shares the index. Entries

@@ -12,8 +12,8 @@ namespace Synod.Engine.Shards;
 /// </remarks>
 internal sealed class ReplayedErasures
 {
-    // For each transaction, the position of its newest erasure record.
-    private readonly Dictionary<TransactionId, ulong> _pending = [];
+    // For each transaction, the entries that its erasure records list.
+    private readonly Dictionary<TransactionId, HashSet<ulong>> _pending = [];
 
     // The entries that were indexed when their metadata was erased already. They need no scan, so a rebuild normally makes none.
     private readonly HashSet<ulong> _withoutTerms = [];
@@ -41,31 +41,31 @@ internal sealed class ReplayedErasures
             if (!effect.IsPosting(out _) && MetadataErased.In(effect.Entry) is { Owner.Transaction: { } id } record
                 && !record.Entries.All(_withoutTerms.Contains))
             {
-                _pending[id] = effect.Index;
+                _pending.TryAdd(id, []);
+                _pending[id].UnionWith(record.Entries);
             }
         }
     }
 
-    /// <summary>Erases the pending terms from the index.</summary>
-    /// <exception cref="StoreException">The index cannot be written, or a block is damaged.</exception>
+    /// <summary>Erases the pending terms from the index. It skips a transaction that has an entry in a damaged block.</summary>
+    /// <param name="onDamage">Called for each skipped transaction.</param>
+    /// <exception cref="StoreException">The index cannot be written, or is damaged.</exception>
     /// <exception cref="NoQuorumException">Too few acceptors answer.</exception>
-    public async ValueTask EraseAsync(ShardKey shard, TrailingIndex index, ChosenBlocks blocks, CancellationToken cancellationToken)
+    public async ValueTask EraseAsync(
+        ShardKey shard, TrailingIndex index, ChosenBlocks blocks, Action<CorruptRecordException> onDamage,
+        CancellationToken cancellationToken)
     {
         var kept = new List<KeptTerms>();
         foreach (var (id, place) in await index.FindTransactionsAsync(shard, [.. _pending.Keys], cancellationToken))
         {
-            var creation = (TransactionEntry)(await blocks.OfEntryAsync(place.Creation, cancellationToken)).Entry(place.Creation);
-            List<SearchTerm> terms = [.. IndexEntries.LastingTermsOf(creation)];
-
-            // Metadata that was set after the erasure stays searchable.
-            for (var version = place.Changed ?? place.Creation; version > _pending[id];)
+            try
             {
-                var block = await blocks.OfEntryAsync(version, cancellationToken);
-                terms.AddRange((block.MetadataOf(version) ?? Metadata.None).Pairs.Select(SearchTerm.Of));
-                version = ((MetadataChanged)block.Entry(version)).Before;
+                kept.Add(new KeptTerms(id, place.Creation, await ReadLiveTermsAsync(place, _pending[id], blocks, cancellationToken)));
             }
-
-            kept.Add(new KeptTerms(id, place.Creation, terms));
+            catch (CorruptRecordException e)
+            {
+                onDamage(e);
+            }
         }
 
         await index.EraseOtherTermsAsync(shard, kept, cancellationToken);
@@ -76,6 +76,29 @@ internal sealed class ReplayedErasures
     {
         _pending.Clear();
         _withoutTerms.Clear();
+    }
+
+    // A version may be live although it is older than the record: after a restore, the leader records old erasures again.
+    private static async ValueTask<List<SearchTerm>> ReadLiveTermsAsync(
+        TransactionPlace place, HashSet<ulong> erased, ChosenBlocks blocks, CancellationToken cancellationToken)
+    {
+        var terms = new List<SearchTerm>();
+        var version = place.Changed ?? place.Creation;
+        while (true)
+        {
+            var block = await blocks.OfEntryAsync(version, cancellationToken);
+            if (!erased.Contains(version) && block.MetadataOf(version) is { } metadata)
+            {
+                terms.AddRange(metadata.Pairs.Select(SearchTerm.Of));
+            }
+
+            if (block.Entry(version) is not MetadataChanged change)
+            {
+                return [.. terms, .. IndexEntries.LastingTermsOf((TransactionEntry)block.Entry(version))];
+            }
+
+            version = change.Before;
+        }
     }
 
     private void NoteMissingMetadata(BlockDraft draft)

@@ -24,12 +24,11 @@ internal sealed partial class ShardChain
             var blocks = new ChosenBlocks(shard, acceptors, Index, cache, clock);
             try
             {
-                await _replayed.EraseAsync(shard, Index, blocks, cancellationToken);
+                await _replayed.EraseAsync(shard, Index, blocks, LogDamage, cancellationToken);
             }
             catch (CorruptRecordException e)
             {
-                // Damage in an old block or run must not stop the ledger's payments.
-                LogTermsNotErased(log, shard, e.Message);
+                LogDamage(e);
             }
             finally
             {
@@ -38,6 +37,9 @@ internal sealed partial class ShardChain
         }
 
         _replayed?.Clear();
+
+        // Damage in an old block or run must not stop the ledger's payments.
+        void LogDamage(CorruptRecordException damage) => LogTermsNotErased(log, shard, damage.Message);
     }
 
     private ValueTask CommitReplayedAsync(BlockDraft draft, ReadOnlyMemory<byte>? next, CancellationToken cancellationToken)

@@ -260,6 +260,10 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         await WriteAsync(() => index.EraseOtherTermsAsync(shard, kept, cancellationToken));
     }
 
+    /// <inheritdoc/>
+    public ValueTask DeleteUnusedCopyAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        index.DeleteUnusedCopyAsync(shard, cancellationToken);
+
     public async ValueTask DropAsync(ShardKey shard, CancellationToken cancellationToken)
     {
         await DrainAsync();

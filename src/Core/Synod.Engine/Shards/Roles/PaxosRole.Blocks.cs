@@ -105,11 +105,36 @@ internal sealed partial class PaxosRole
             return await ExecuteAsync(count, limit, cancellationToken);
         }
 
+        if (_blocks.LacksNotes)
+        {
+            await HideBeforeMetadataUpdatesAsync(pending, cancellationToken);
+        }
+
         var history = await ReadHistoryAsync(pending, ahead, cancellationToken);
         _expectsNew = history.IsEmpty;
         ExpireDue(pending);
         pending.Execute(history, _ports.Entropy);
         return pending;
+    }
+
+    // If the notes of missed erasures still cannot be read, only the metadata updates fail, with the atomic batches that contain one.
+    private async ValueTask HideBeforeMetadataUpdatesAsync(PendingBlock pending, CancellationToken cancellationToken)
+    {
+        TakenCommands[] updates = [.. pending.Taken.SelectMany(EarlierTransactions.MetadataUpdatesIn)];
+        if (updates.Length == 0)
+        {
+            return;
+        }
+
+        try
+        {
+            await _blocks.HideNotedAsync(cancellationToken);
+        }
+        catch (NoQuorumException e)
+        {
+            var why = new StoreException($"A metadata update needs the notes of missed erasures. {e.Message}", e);
+            Array.ForEach(updates, update => pending.LeaveOut(update, why));
+        }
     }
 
     // Reads the stored transactions that the commands refer to. If the index's blob storage fails, only the commands that need it are

@@ -127,7 +127,7 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
         _chain.CheckSigner();
         RequireSigner();
         await _chain.RepeatErasuresAsync(_ports.Cache, cancellationToken);
-        await HideUnerasedMetadataAsync(cancellationToken);
+        await _blocks.HideEarlierErasuresAsync(_chain.State, cancellationToken);
         ForgetErasedMetadata();
         await ResolveInDoubtAsync(cancellationToken);
         LookForRival();
@@ -201,30 +201,6 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
 
         static ChangeSetting SettingFor(MetadataErased record, BlockDraft draft) =>
             new(MetadataErased.SettingName, record.ToText(), draft.FindSetting(MetadataErased.SettingName)?.Position);
-    }
-
-    // An acceptor that has missed an earlier leader's erasure still returns the metadata.
-    private async ValueTask HideUnerasedMetadataAsync(CancellationToken cancellationToken)
-    {
-        if (!_chain.State.Settings.ContainsKey(MetadataErased.SettingName))
-        {
-            return;
-        }
-
-        try
-        {
-            foreach (var (_, missed) in await new ErasureNotes(_acceptors.Store, _ports.Time).ReadAsync(cancellationToken))
-            {
-                if (missed?.Ledger == Key.Ledger.Value && missed.Shard == Key.Number)
-                {
-                    _blocks.Hide(missed.Slot, missed.Positions);
-                }
-            }
-        }
-        catch (NoQuorumException)
-        {
-            // The notes are in other tables than the votes, and payments must not depend on those.
-        }
     }
 
     private void ForgetErasedMetadata()

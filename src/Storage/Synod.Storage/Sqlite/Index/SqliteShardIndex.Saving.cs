@@ -9,7 +9,7 @@ public sealed partial class SqliteShardIndex
     /// <remarks>It gets the last block that must be durable, or null for all.</remarks>
     internal Func<(ShardKey Shard, ulong Height)?, ValueTask> BeforeSave { get; set; } = _ => default;
 
-    /// <summary>Deletes a shard from a shared index that the store had before this one. Each erasure and purge calls it.</summary>
+    /// <summary>Does the work of <see cref="DeleteUnusedCopyAsync"/>.</summary>
     internal Func<ShardKey, CancellationToken, Task> DeleteUnusedCopy { get; set; } = (_, _) => Task.CompletedTask;
 
     /// <inheritdoc/>
@@ -63,7 +63,6 @@ public sealed partial class SqliteShardIndex
     /// <inheritdoc/>
     public async ValueTask EraseTermsAsync(ShardKey shard, IReadOnlyList<TermFact> terms, CancellationToken cancellationToken)
     {
-        await DeleteUnusedCopy(shard, cancellationToken);
         if (terms.Count > 0)
         {
             await EraseAsync(shard, segments => segments.EraseTermsAsync(terms, cancellationToken), cancellationToken);
@@ -73,6 +72,10 @@ public sealed partial class SqliteShardIndex
     /// <inheritdoc/>
     public ValueTask EraseOtherTermsAsync(ShardKey shard, IReadOnlyList<KeptTerms> kept, CancellationToken cancellationToken) =>
         EraseAsync(shard, segments => segments.EraseOtherTermsAsync(kept, cancellationToken), cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask DeleteUnusedCopyAsync(ShardKey shard, CancellationToken cancellationToken) =>
+        new(DeleteUnusedCopy(shard, cancellationToken));
 
     private async ValueTask EraseAsync(ShardKey shard, Func<ShardSegments, ValueTask> erase, CancellationToken cancellationToken)
     {

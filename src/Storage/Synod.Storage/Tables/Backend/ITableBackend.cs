@@ -77,9 +77,9 @@ public interface ITableBackend
     string? DefaultIndex(IReadOnlyList<string> connections) => null;
 
     /// <summary>
-    /// Deletes a shard from the index that a store may have kept at a connection by default, before its processes got local ones. It skips
-    /// a service that does not answer.
+    /// Deletes a shard from the index that a store may have kept at a connection by default, before its processes got local ones.
     /// </summary>
+    /// <exception cref="StoreException">Some of the data may remain.</exception>
     Task DeleteDefaultIndexAsync(string connection, string storeId, Ledger.ShardKey shard, CancellationToken cancellationToken) =>
         Task.CompletedTask;
 }
