@@ -18,9 +18,7 @@ internal sealed class LaterImports(SynodClient client, LedgerName ledger)
     /// <summary>Notes a transaction that is to be undone.</summary>
     public void Add(TransactionDetails line)
     {
-        var first = line.Transfers[0];
-        var own = ImportedLine.AccountOf(line.Id, first);
-        _accounts.UnionWith(own == default ? [first.Debit, first.Credit] : [own]);
+        _accounts.UnionWith(AccountsOf(line));
         _files.Add(ImportedLine.FileOf(line.Metadata));
         if (_since is null || line.Timestamp < _since)
         {
@@ -44,7 +42,15 @@ internal sealed class LaterImports(SynodClient client, LedgerName ledger)
         return null;
     }
 
+    // The bank's account, if the id names it. Otherwise it may be either side.
+    private static AccountId[] AccountsOf(TransactionDetails line)
+    {
+        var first = line.Transfers[0];
+        var own = ImportedLine.AccountOf(line.Id, first);
+        return own == default ? [first.Debit, first.Credit] : [own];
+    }
+
     private bool IsOfOtherFile(TransactionDetails known) => known.ReversedBy is null
         && ImportedLine.FileOf(known.Metadata) is { } file && !_files.Contains(file)
-        && known.Transfers.Any(transfer => _accounts.Contains(transfer.Debit) || _accounts.Contains(transfer.Credit));
+        && _accounts.Overlaps(AccountsOf(known));
 }

@@ -165,5 +165,12 @@ internal sealed class StatementSender(SynodClient client, ImportLedger ledger, b
             // The chart may open a missing account with limits.
             return await accounts.ToAsyncEnumerable().AnyAsync(async (id, _) => await _source.IsLimitedAsync(id), cancellationToken);
         }
+        catch (SynodProblemException problem) when (problem.Problem.Code == ProblemCodes.Forbidden)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"This key cannot see whether the debited accounts have debit limits. {problem.Problem.Detail} "
+                + "Use a key that may read them, or add --count-limits to count the lines against any limits.");
+        }
     }
 }

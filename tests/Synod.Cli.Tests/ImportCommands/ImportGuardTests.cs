@@ -200,6 +200,18 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         await books.RunAsync("import", "bank", Running + lines, code, outcome);
     }
 
+    [Fact]
+    public async Task A_purchase_that_was_posted_late_does_not_make_a_statement_another_accounts()
+    {
+        const string January = Running + "2025-01-28,Tea,-4.00,96.00\n2025-01-30,Hat,-40.00,56.00\n2025-01-31,Bus,-2.00,54.00\n";
+        const string February = Running + "2025-02-01,Pen,-1.00,53.00\n2025-01-29,Hotel,-30.00,23.00\n2025-02-03,Jam,-3.00,20.00\n";
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", January);
+        await books.RunAsync("import", "bank", January, 0, "3 new");
+
+        await books.RunAsync("import", "bank", February, 0, "3 new");
+    }
+
     [Theory]
     [InlineData(Running + "2025-11-01,Tea,4.00,104.00\n2025-11-02,Hat,40.00,144.00\n2025-11-03,Thanks,-30.00,114.00\n")]
     [InlineData("Date,Text,Type,Amount,Balance\n2025-11-01,Tea,Zqa,4.00,104.00\n2025-11-02,Hat,Zqa,40.00,144.00\n"

@@ -136,6 +136,12 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
     // A table whose balances confirm every line has all of its bank account's lines on the days between its first and its last.
     private async ValueTask CheckInnerDaysAsync(AccountId account, Outline outline)
     {
+        // A bank cuts its statements by the day of posting. A purchase that was posted late has a day within the statement before.
+        if (map.FindPostingDay() is not null || !outline.IsInOrderOfDays(account))
+        {
+            return;
+        }
+
         var (first, last, lines) = outline.Spans[account];
         if (outline.BankAccounts[account].Count > 0 || file.Coverage.DoubtOf(account, lines) is not null
             || last.DayNumber - first.DayNumber < 2 || last.Year > LedgerDays.LastYear)
@@ -211,6 +217,7 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
     private sealed class Outline(LineIds ids)
     {
         private readonly BitArray _amounts = new(Hashes);
+        private readonly Dictionary<AccountId, (DateOnly Previous, bool Rises, bool Falls)> _orders = [];
         private long _lines;
 
         public LineIds Ids => ids;
@@ -234,6 +241,8 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
             _amounts[HashOf(line.Day, line.Transfers.DebitOf(line.Account))] = true;
             var (first, last, lines) = Spans.GetValueOrDefault(line.Account, (line.Day, line.Day, 0));
             Spans[line.Account] = (line.Day < first ? line.Day : first, line.Day > last ? line.Day : last, lines + 1);
+            var (previous, rises, falls) = _orders.GetValueOrDefault(line.Account, (line.Day, false, false));
+            _orders[line.Account] = (line.Day, rises || line.Day > previous, falls || line.Day < previous);
             Accounts.Add(line.Account);
             Accounts.Add(contra);
             First = DateOnly.FromDayNumber(Math.Min(First.DayNumber, line.Day.DayNumber));
@@ -245,6 +254,9 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
                 numbers.Add(number);
             }
         }
+
+        /// <summary>True if the days of an account's lines only rise, or only fall.</summary>
+        public bool IsInOrderOfDays(AccountId account) => _orders[account] is not (_, true, true);
 
         /// <summary>True if no line has a transaction's day and amount, with or without its fees.</summary>
         public bool Lacks(PairedLine known) => !_amounts[HashOf(known.Day, known.Transfers[0].Amount.Value)]
