@@ -29,13 +29,10 @@ internal static class CopyCheck
     /// <summary>Notes the times of acceptors' files that are no copies. The caller has checked that they belong to the store.</summary>
     public static void Record(StoreFiles files, string[] votes)
     {
-        if (AreCopies(files, votes))
+        if (!AreCopies(files, votes))
         {
-            return;
+            Accept(files, votes);
         }
-
-        Accept(files, votes);
-        Array.ForEach(votes, RenewRow);
     }
 
     /// <summary>Makes these files of acceptors the originals.</summary>
@@ -46,6 +43,8 @@ internal static class CopyCheck
         {
             DurableFile.WriteAllText(files.Creation, text);
         }
+
+        Array.ForEach(votes, RenewRow);
     }
 
     /// <summary>The refusal of a server's directory that is a copy.</summary>
