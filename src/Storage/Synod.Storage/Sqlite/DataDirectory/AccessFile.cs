@@ -83,7 +83,7 @@ public sealed class AccessFile(string directory) : IAccessStore
         }
     }
 
-    private string? Read() => File.Exists(_files.Access) ? InputFile.ReadAllText(_files.Access) : null;
+    private string? Read() => File.Exists(_files.Access) ? InputFile.ReadAllTextLossy(_files.Access) : null;
 
     private T Use<T>(Func<T> use)
     {
