@@ -132,7 +132,7 @@ async function* support(page, user, at, front) {
   yield 'refund';
   await user.press('Review');
   yield 'review';
-  front.loses = () => true;
+  front.loses = request => !request.startsWith('GET ');
   await user.confirm('Refund 4.90 EUR');
   yield 'lost-answer';
   front.loses = () => false;
