@@ -20,7 +20,7 @@ public sealed partial class AdviceTests
         await VoidScheduledAsync();
         await GetKeysAsync();
 
-        await FollowAsync(AboutServer((await GivenAsync("ledger", "delete", "bank")).Error), "ledger purge", "--yes");
+        await FollowAsync(AboutServer((await GivenAsync("ledger", "delete", "bank")).Error), "ledger purge", "--yes", "--force");
         await Eventually.TrueAsync(async () =>
             (await _server.RunAsync("ledger show bank --json")).Json.GetProperty("state").GetString() == "purged");
     }

@@ -116,7 +116,9 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         var restore = await CliRun.Of(["restore", original.Backup, "--store", options.Stores[0], "--key", options.Key!, .. mode]);
         Assert.True(restore.Code == ExitCode.Ok, restore.ToString());
 
+        var rescue = await CliRun.Of(["key", "create", "rescue", "--may", "administer", "--json", "--store", options.Stores[0]]);
         await using var restored = await RunningServer.StartAsync(options);
+        restored.Key = rescue.Json.GetProperty("secret").GetString()!;
         await PayAsync(restored, "new");
         await restored.StopAsync();
 
