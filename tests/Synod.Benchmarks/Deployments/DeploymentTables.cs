@@ -17,7 +17,7 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
     /// <summary>The tables of the benchmarks page, from all rounds of the only build.</summary>
     public void WriteFigures()
     {
-        Write("Per second", builds => Number(LoadMeasurement.Of(builds[0]).PerSecond));
+        Write("Per second", builds => Spread.Of(builds[0].Select(round => round.PerSecond)).ToString());
         Write("Latency in ms, median and p99", builds => LoadMeasurement.Of(builds[0]).Latencies is var all
             ? $"{Number(all.At(0.5).TotalMilliseconds)} / {Number(all.At(0.99).TotalMilliseconds)}"
             : "");

@@ -34,6 +34,17 @@ public class DeploymentsTests
     }
 
     [Fact]
+    public void A_rate_is_the_median_of_the_rounds_with_their_range()
+    {
+        using var output = new StringWriter();
+        var tables = new DeploymentTables([Result(DeploymentKind.Server, LoadKind.One, [900, 100, 200], [1, 1, 1])], output);
+
+        tables.WriteFigures();
+
+        Assert.Contains("| 1 connection | 200 (100..900) |", output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Tables_have_no_idle_row_if_that_was_not_measured()
     {
         using var output = new StringWriter();
