@@ -44,6 +44,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     private readonly List<(SubmitTransaction Transaction, DateTime Expiry)> _open = [];
     private readonly List<SubmitTransaction> _refundable = [];
     private readonly List<(SubmitTransaction Transaction, bool IsDone)> _sent = [];
+    private readonly Dictionary<TransactionId, string> _retryRefusals = [];
     private readonly SortedDictionary<string, int> _seen = [];
     private readonly Random _random =
         new(int.Parse(Environment.GetEnvironmentVariable("PROPERTY_SEED") ?? "1", CultureInfo.InvariantCulture));
@@ -130,6 +131,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         foreach (var (expired, _) in _open.FindAll(open => open.Expiry < _model.Now))
         {
             await Eventually.ReadAsync(() => Client.ReadTransactionAsync(Bank, expired.Id), read => read.Resolution is not null);
+            _retryRefusals[expired.Id] = ProblemCodes.AlreadyExpired;
             Close(expired.Id, "expiry");
         }
     }
@@ -242,6 +244,11 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
             return;
         }
 
+        if (transaction.Replaces is { } released)
+        {
+            _retryRefusals[released] = ProblemCodes.AlreadyReplaced;
+        }
+
         _open.RemoveAll(open => open.Transaction.Id == transaction.Replaces);
         if (transaction.Pending is { TimeoutSeconds: { } seconds })
         {
@@ -257,9 +264,11 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     {
         if (sent.IsDone)
         {
-            // As an item, since the client refuses a single retry whose reservation was released.
             var again = sent.Transaction with { PastLimits = _random.Next(2) == 0 };
-            Assert.Equal(200, Assert.Single(await Client.SubmitManyAsync(Bank, [again])).Status);
+            var refusal = _retryRefusals.GetValueOrDefault(again.Id);
+            var item = Assert.Single(await Client.SubmitManyAsync(Bank, [again]).IncludingFailures());
+            Assert.Equal(refusal, item.Problem?.Code);
+            Assert.Equal(refusal is null ? 200 : 422, item.Status);
             Note("repeat");
         }
         else if (sent.Transaction is { Replaces: null, Expiries: null })
@@ -294,6 +303,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         if (_random.Next(3) == 0 || part.Sum() == 0)
         {
             await Client.VoidAsync(Bank, open.Id);
+            _retryRefusals[open.Id] = ProblemCodes.AlreadyVoided;
             Close(open.Id, "void");
             return;
         }

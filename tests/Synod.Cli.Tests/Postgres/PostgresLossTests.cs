@@ -68,7 +68,7 @@ public class PostgresLossTests
         await bank.AssertNoStartAsync("commits.json");
         await bank.RunAsync($"backup -o {backup.Data}", "only with --after-loss");
         await copy.SqlAsync("drop schema synod cascade");
-        await bank.AssertNoStartAsync("had API keys");
+        await bank.AssertNoStartAsync("remembers the store");
 
         await bank.RunAsync($"restore {backup.Data} --replace --after-loss --key {bank.Options.Key}", "new timeline");
         await bank.StartAsync();
