@@ -65,6 +65,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         try
         {
             var called = method.Invoke(client, BindingFlags.DoNotWrapExceptions, null, [.. method.GetParameters().Select(ValueOf)], null)!;
+            called = called is Task<IReadOnlyList<ItemResult>> batch ? batch.IncludingFailures() : called;
             object? result = await (called is Task task ? ReadAsync(task) : ListAsync((dynamic)called, method.ReturnType.IsClass));
             return ("ok", JsonSerializer.Serialize(result switch
             {
@@ -118,7 +119,10 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         "trusted" => Keys,
         _ when parameter.ParameterType == typeof(LedgerQuery) => new LedgerQuery { Prefix = Ledger.Value },
         _ when parameter.HasDefaultValue => parameter.DefaultValue,
-        "after" or "effectiveFrom" or "effectiveBefore" => null,
+        "after" or "effectiveFrom" or "effectiveBefore" or "declaration" => null,
+
+        // DeclareChartAsync repeats the rules of SetChartAsync, so an older revision is accepted.
+        "revision" => 0,
         "shard" => Suffix.Length,
         "url" => Url,
         "eventId" => "0.1",

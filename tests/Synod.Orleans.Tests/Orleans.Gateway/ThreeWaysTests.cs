@@ -15,10 +15,9 @@ public sealed class ThreeWaysTests : ThreeWays
     // Grains never differ from HTTP. The embedded client does in these, in the words of problems, and in the limit of sums.
     private static readonly string[] EmbeddedDifferences =
     [
-        "ChangeAccountAsync: 422 account-not-found", "ReadBlockAsync: 404 block-not-found", "ReadKeyChangesAsync: 404 ledger-not-found",
-        "SubmitBulkAsync: ok",
-        .. ("ReadStatus SubmitBatchJson ReadCaller ReadProvider ListKeys CreateKey RevokeKey ReadAuthor EraseAuthor EraseAuthorName "
-            + "CreateKeyWithRate CreateExpiringKey FindKeys ReadKeyLog UpgradeKeys ImportKeys "
+        "ChangeAccountAsync: 422 account-not-found", "ReadBlockAsync: 404 block-not-found", "SubmitBulkAsync: ok",
+        .. ("ReadStatus SubmitBatchJson ReadCaller ReadProvider CreateKey RevokeKey ReadAuthor EraseAuthorName "
+            + "FindKeys ReadKeyLog UpgradeKeys ImportKeys "
             + "JoinConsortium JoinChangedConsortium ChangeMembers CancelMemberChange ReadMembers")
             .Split(' ').Select(name => $"{name}Async: unsupported"),
     ];
@@ -45,7 +44,7 @@ public sealed class ThreeWaysTests : ThreeWays
         Assert.True(differences.SetEquals(EmbeddedDifferences), string.Join('\n', differences));
         Assert.All(
             EveryCall.Methods.Select(method => method.Name).Except(succeeded),
-            name => Assert.Matches("Consortium|Member|(Create|Expiring|Revoke|Upgrade|Import)Key|EraseAuthor|ForgetFailedEvent", name));
+            name => Assert.Matches("Consortium|Member|(Create|Revoke|Upgrade|Import)Key|EraseAuthor|ForgetFailedEvent", name));
 
         async Task CompareAsync(ISynodClient first, EveryCall calls)
         {
