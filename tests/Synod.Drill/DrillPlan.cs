@@ -34,9 +34,6 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
 
     public bool IsNodes => Store == StoreKind.Nodes;
 
-    /// <summary>True if the API keys are in the store's one account. A silo that loses it keeps the keys that it has read.</summary>
-    public bool HasHome => Store == StoreKind.Azurite && Accounts == 1;
-
     public string Cli => PathOf("Synod.Cli", "synod.dll");
 
     public string Program => IsNodes ? Cli : PathOf("Synod.Silo", "Synod.Silo.dll");

@@ -36,7 +36,7 @@ internal sealed partial class FaultDrill
             return;
         }
 
-        foreach (var cut in _plan.HasHome ? [] : strike.LastingCuts)
+        foreach (var cut in strike.LastingCuts)
         {
             _log.Fail(await FindAsync(() => _keys.FindAcceptedAsync(_cluster.Machines[cut.Victim])));
         }
