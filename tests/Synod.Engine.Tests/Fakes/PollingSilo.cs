@@ -58,6 +58,9 @@ internal sealed class PollingSilo : ISleepPeers
     /// <summary>The methods of <see cref="IAlarmStore"/> that it has called.</summary>
     public List<string> Requests { get; } = [];
 
+    /// <summary>Polls once, as a silo does before it starts its loop. That tells it that all ledgers have been swept.</summary>
+    public async Task PollAtStartAsync() => await _watch.PollAsync(CancellationToken.None);
+
     public void Demote(PollingSilo silo)
     {
         _demoted.Add(silo);

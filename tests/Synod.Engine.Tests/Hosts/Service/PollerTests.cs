@@ -169,9 +169,7 @@ public sealed class PollerTests : IAsyncLifetime, IAsyncDisposable
     {
         var store = StoreAcceptors.Fixed(_machine.Stores);
         var blind = new FilteredAlarms(store, method => !IsPoll(method));
-        var ports = new HostPorts(blind, _machine.Index, _machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example")
-        {
-        };
+        var ports = new HostPorts(blind, _machine.Index, _machine.Signer, new SeededEntropy(1), Simulated.Time, "test.example");
         _server = new LocalLedgers(ports, Options, NullLoggerFactory.Instance);
         await _server.StartAsync(default);
         await _server.CreateLedgerAsync(LedgerName.Parse("oldest"), 1, default);
@@ -192,6 +190,7 @@ public sealed class PollerTests : IAsyncLifetime, IAsyncDisposable
         _silos.AddRange(Enumerable.Range(0, silos).Select(_ => new PollingSilo(_silos, _server, store, Options, random)));
         foreach (var silo in _silos)
         {
+            await silo.PollAtStartAsync();
             _running.Add(silo.Keeper.RunAsync(Simulated.Time, _stop.Token));
             await Simulated.AdvanceAsync(TimeSpan.FromMilliseconds(random.Next(200)));
         }
