@@ -6,7 +6,7 @@ namespace Synod.Storage.Sqlite;
 /// Notices that a data directory was copied: <c>synod.files</c> says when the acceptors' files were created, and those of a copy were
 /// created later. A rename, a reboot, or use from another mount, node or container leaves that time unchanged.
 /// </summary>
-/// <remarks>Each file has its own time in its table <c>meta</c> too, which counts if the copy has left out <c>synod.files</c>.</remarks>
+/// <remarks>Each file has its own time in its table <c>meta</c> too, which counts if <c>synod.files</c> is lost or garbled.</remarks>
 internal static class CopyCheck
 {
     /// <summary>True for a copy. It writes nothing.</summary>
@@ -20,7 +20,8 @@ internal static class CopyCheck
             from path in votes
             let now = LineOf(path)
             where now is not null
-            let noted = Array.Find(lines, line => line.StartsWith(Path.GetFileName(path) + ' ', StringComparison.Ordinal)) ?? ReadRow(path)
+            let listed = Array.Find(lines, line => line.StartsWith(Path.GetFileName(path) + ' ', StringComparison.Ordinal))
+            let noted = listed == now ? listed : ReadRow(path) ?? listed
             where noted is not null
             select now == noted).ToArray();
         return known.Length > 0 && !known.Contains(true);
