@@ -9,6 +9,8 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
     private const string Fee = "2025-11-28,Account fee,-9.00\n";
     private const string Shared = "2025-11-05,Coffee,-3.50\n2025-11-10,Paper,-120.00\n";
     private const string SharedRunning = "2025-11-05,Coffee,-3.50,196.50\n2025-11-10,Paper,-120.00,76.50\n";
+    private const string January = "2025-01-02,Tea,-4.00,96.00\n2025-01-30,Hat,-40.00,56.00\n2025-01-31,Bus,-2.00,54.00\n";
+    private const string LatePurchasesFirst = "2025-01-27,Hotel,-30.00,24.00\n2025-01-29,Pen,-1.00,23.00\n2025-02-27,Jam,-3.00,20.00\n";
     private const string Early = Header + "2025-11-01,Rent,-800.00\n" + Shared;
     private const string Late = Header + Shared + "2025-11-18,Power,-210.00\n";
 
@@ -188,9 +190,9 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
     }
 
     [Theory]
-    [InlineData("2025-11-02,Tea,-4.00,46.00\n2025-11-12,Hat,-40.00,6.00\n", 5, "0 new, 0 already there, 2 refused")]
-    [InlineData("2025-11-10,Tea,-4.00,72.50\n2025-11-12,Hat,-40.00,32.50\n", 0, "2 new")]
-    [InlineData("2025-11-02,Tea,-4.00,200.00\n" + SharedRunning + "2025-11-12,Hat,-40.00,36.50\n", 0, "2 new, 2 already there")]
+    [InlineData("2025-10-28,Tea,-4.00,46.00\n2025-11-18,Hat,-40.00,6.00\n", 5, "0 new, 0 already there, 2 refused")]
+    [InlineData("2025-11-10,Tea,-4.00,72.50\n2025-11-30,Hat,-40.00,32.50\n", 0, "2 new")]
+    [InlineData("2025-10-28,Tea,-4.00,200.00\n" + SharedRunning + "2025-11-18,Hat,-40.00,36.50\n", 0, "2 new, 2 already there")]
     public async Task A_table_whose_balances_leave_no_room_for_earlier_imports_is_of_another_account(string lines, int code, string outcome)
     {
         await books.BeginAsync();
@@ -200,16 +202,17 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         await books.RunAsync("import", "bank", Running + lines, code, outcome);
     }
 
-    [Fact]
-    public async Task A_purchase_that_was_posted_late_does_not_make_a_statement_another_accounts()
+    [Theory]
+    [InlineData(January, "2025-02-01,Pen,-1.00,53.00\n2025-01-12,Hotel,-30.00,23.00\n2025-02-27,Jam,-3.00,20.00\n")]
+    [InlineData(January, LatePurchasesFirst)]
+    [InlineData(LatePurchasesFirst, January)]
+    public async Task A_purchase_that_was_posted_late_does_not_make_a_statement_another_accounts(string first, string second)
     {
-        const string January = Running + "2025-01-28,Tea,-4.00,96.00\n2025-01-30,Hat,-40.00,56.00\n2025-01-31,Bus,-2.00,54.00\n";
-        const string February = Running + "2025-02-01,Pen,-1.00,53.00\n2025-01-29,Hotel,-30.00,23.00\n2025-02-03,Jam,-3.00,20.00\n";
         await books.BeginAsync();
-        await books.SuggestAsync("bank", January);
-        await books.RunAsync("import", "bank", January, 0, "3 new");
+        await books.SuggestAsync("bank", Running + January);
+        await books.RunAsync("import", "bank", Running + first, 0, "3 new");
 
-        await books.RunAsync("import", "bank", February, 0, "3 new");
+        await books.RunAsync("import", "bank", Running + second, 0, "3 new");
     }
 
     [Theory]

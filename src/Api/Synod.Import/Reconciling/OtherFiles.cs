@@ -19,6 +19,9 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
     private const int MaxRecent = 100;
     private const int Hashes = 1 << 20;
 
+    // Banks cut their statements by the day of posting. So the days of purchases in two successive statements may overlap by this many.
+    private const int PostingDelayDays = 7;
+
     private readonly ConcurrentDictionary<AccountId, string> _foreign = [];
     private readonly Dictionary<TransactionId, TransactionId> _misread = [];
 
@@ -133,10 +136,10 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
         }
     }
 
-    // A table whose balances confirm every line has all of its bank account's lines on the days between its first and its last.
+    // A table whose balances confirm every line has all of its bank account's lines on the days well inside its span.
     private async ValueTask CheckInnerDaysAsync(AccountId account, Outline outline)
     {
-        // A bank cuts its statements by the day of posting. A purchase that was posted late has a day within the statement before.
+        // Such a file has the days of purchases, and one that was posted very late may lie anywhere in the statement before.
         if (map.FindPostingDay() is not null || !outline.IsInOrderOfDays(account))
         {
             return;
@@ -144,11 +147,12 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
 
         var (first, last, lines) = outline.Spans[account];
         if (outline.BankAccounts[account].Count > 0 || file.Coverage.DoubtOf(account, lines) is not null
-            || last.DayNumber - first.DayNumber < 2 || last.Year > LedgerDays.LastYear)
+            || last.DayNumber - first.DayNumber < (2 * PostingDelayDays) + 2 || last.Year > LedgerDays.LastYear)
         {
             return;
         }
 
+        (first, last) = (first.AddDays(PostingDelayDays), last.AddDays(-PostingDelayDays));
         var ids = await source.ReadAsync(account, file.Calendar.BeginOf(first.AddDays(1)), file.Calendar.BeginOf(last)).Take(MaxLines)
             .Where(line => ImportedLine.FitOf(line.Id, account) > 0).Take(MaxRecent).Select(line => line.Id).ToArrayAsync();
         var found = await source.FindAsync(ids);
