@@ -301,9 +301,11 @@ public sealed class MissedVotesTests
         BeforeNoteLists(() => throw new StoreException("The table is away."));
         await rig.RestartAsync();
 
-        var results = await rig.Server.SubmitAsync(Bank, [new ChangeMetadata(id, state), Pay("tip", "world", "a", 1)], default);
+        var ofAccount = new ChangeAccount(AccountId.Parse("a"), null) { Metadata = state };
+        var results = await rig.Server.SubmitAsync(Bank, [new ChangeMetadata(id, state), ofAccount, Pay("tip", "world", "a", 1)], default);
         Assert.IsType<CommandResult.Failed>(results[0]);
-        Assert.IsType<CommandResult.Done>(results[1]);
+        Assert.IsType<CommandResult.Failed>(results[1]);
+        Assert.IsType<CommandResult.Done>(results[2]);
 
         BeforeNoteLists(() => { });
         await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state));

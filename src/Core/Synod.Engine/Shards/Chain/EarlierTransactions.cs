@@ -14,7 +14,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
     /// </summary>
     public const int MaxBytes = 8 << 20;
 
-    /// <summary>Returns the commands that copy a transaction's earlier metadata. An atomic batch with one is returned whole.</summary>
+    /// <summary>Returns the commands that copy or compare earlier metadata. An atomic batch with one is returned whole.</summary>
     public static TakenCommands[] MetadataUpdatesIn(TakenCommands commands)
     {
         var (source, first, count) = commands;
@@ -24,7 +24,11 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
 
         TakenCommands[] updates =
-            [.. Enumerable.Range(first, count).Where(i => source[i] is ChangeMetadata).Select(i => new TakenCommands(source, i, 1))];
+        [
+            .. Enumerable.Range(first, count)
+                .Where(i => source[i] is ChangeMetadata or ChangeAccount { Metadata: not null })
+                .Select(i => new TakenCommands(source, i, 1)),
+        ];
         return updates.Length > 0 && source.Validity.IsIndivisible ? [commands] : updates;
     }
 
