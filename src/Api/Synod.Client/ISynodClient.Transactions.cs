@@ -106,11 +106,14 @@ public partial interface ISynodClient
     /// <param name="commands">At most <see cref="SynodClient.MaxBatch"/> items.</param>
     /// <param name="atomic">
     /// True if all items take effect, or none. Items that already exist count as done, but a new transaction is refused beside a void,
-    /// post, capture or reversal that was done earlier.
+    /// post, capture or reversal that was done earlier, and beside a pending transaction whose money was released.
     /// </param>
     /// <param name="preview">True to get the outcome without changing anything.</param>
     /// <returns>One result for each item, in order.</returns>
-    /// <exception cref="SynodItemsFailedException">Some independent items have failed, or would fail in a preview.</exception>
+    /// <exception cref="SynodItemsFailedException">
+    /// Some independent items have failed, or would fail in a preview. Or an atomic batch was done earlier, and the money of one of its
+    /// pending transactions was released since.
+    /// </exception>
     /// <exception cref="ArgumentOutOfRangeException">There are more than <see cref="SynodClient.MaxBatch"/> items.</exception>
     /// <exception cref="SynodProblemException">
     /// <para>An item of an atomic batch is refused, and <see cref="Problem.Item"/> has its position.</para>
@@ -140,7 +143,10 @@ public partial interface ISynodClient
     /// </summary>
     /// <param name="request">The body of <c>POST /v1/ledgers/{ledger}/batches</c>.</param>
     /// <returns>One result for each item, in order.</returns>
-    /// <exception cref="SynodItemsFailedException">Some independent items have failed, or would fail in a preview.</exception>
+    /// <exception cref="SynodItemsFailedException">
+    /// Some independent items have failed, or would fail in a preview. Or an atomic batch was done earlier, and the money of one of its
+    /// pending transactions was released since.
+    /// </exception>
     /// <exception cref="SynodProblemException">
     /// <para>An item of an atomic batch is refused, and <see cref="Problem.Item"/> has its position.</para>
     /// <para><see cref="ProblemCodes.MalformedRequest"/>: the JSON is not a valid batch.</para>

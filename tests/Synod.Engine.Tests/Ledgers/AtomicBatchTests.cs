@@ -35,6 +35,24 @@ public class AtomicBatchTests
         Assert.All(await batch.Done, result => Assert.Equal(RefusalCode.TooLarge, Assert.IsType<CommandResult.Refused>(result).Why.Code));
     }
 
+    [Theory]
+    [InlineData(true, "repeat")]
+    [InlineData(false, "AlreadyVoided ")]
+    public async Task A_release_just_after_a_batch_refuses_only_an_independent_retry(bool isAtomic, string retry)
+    {
+        await using var machine = new Machine(1);
+        var server = await machine.StartWithBankAsync();
+        var held = Machine.Pay("held", "world", "a", 1, new PendingTerms(null));
+        await server.SubmitOneAsync(held);
+        Command[] batch = [held, Machine.Pay("fee", "world", "b", 2)];
+        var decided = await server.SubmitBatchAsync(Machine.Bank, batch, isAtomic, false, default);
+        await server.SubmitOneAsync(new VoidPending(held.Id));
+
+        var results = await ReleasedRetries.RefuseAsync(server, Machine.Bank, batch, isAtomic, new(decided), default);
+
+        Assert.Equal([retry, "new"], results.Select(Describe));
+    }
+
     [Fact]
     public async Task One_shard_decides_alone_and_participants_learn_of_a_post()
     {

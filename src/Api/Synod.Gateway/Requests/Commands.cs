@@ -54,7 +54,7 @@ internal sealed record SubmitMany(string Kind, LedgerName Name, IReadOnlyList<Co
     public ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var results = ledgers.SubmitAsync(Name, Commands, cancellationToken);
-        return ShowsStatus ? results : ReleasedRetries.RefuseAsync(ledgers, Name, Commands, results, cancellationToken);
+        return ShowsStatus ? results : ReleasedRetries.RefuseAsync(ledgers, Name, Commands, isAtomic: false, results, cancellationToken);
     }
 }
 

@@ -34,7 +34,7 @@ internal sealed record SubmitBatch(LedgerName Name, IReadOnlyList<Command> Items
     public async ValueTask<IReadOnlyList<CommandResult>> RunAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var submission = ledgers.SubmitBatchAsync(Name, Items, IsAtomic, IsPreview, cancellationToken);
-        var results = (await ReleasedRetries.RefuseAsync(ledgers, Name, Items, submission, cancellationToken)).ToArray();
+        var results = (await ReleasedRetries.RefuseAsync(ledgers, Name, Items, IsAtomic, submission, cancellationToken)).ToArray();
         var advice = new RefundAdvice(ledgers, Name);
         for (var i = 0; i < results.Length; i++)
         {

@@ -15,6 +15,9 @@ internal sealed class AtomicBatchRule(ulong firstIndex, Func<TransactionId, Reso
     private Refusal? _doneEarlier;
     private bool _hasNewTransaction;
 
+    /// <summary>True for a command that has a transaction id of its own.</summary>
+    public static bool MakesTransaction(Command command) => command is SubmitTransaction or CapturePending or ReverseTransaction;
+
     /// <summary>Notes the outcome of the next item. Returns the refusal of the batch, or null.</summary>
     /// <param name="item">The item's number in the batch.</param>
     /// <param name="command">The item.</param>
@@ -31,7 +34,7 @@ internal sealed class AtomicBatchRule(ulong firstIndex, Func<TransactionId, Reso
             _doneEarlier ??= refusal with { Item = item };
         }
 
-        _hasNewTransaction |= outcome is null && command is SubmitTransaction or CapturePending or ReverseTransaction;
+        _hasNewTransaction |= outcome is null && MakesTransaction(command);
         return _hasNewTransaction ? _doneEarlier : null;
     }
 

@@ -14,11 +14,17 @@ public static class ReleasedRetries
 
     /// <summary>Awaits the results of commands, and returns them with a refusal in place of each such retry.</summary>
     public static async ValueTask<IReadOnlyList<CommandResult>> RefuseAsync(
-        ILedgerService ledgers, LedgerName ledger, IReadOnlyList<Command> commands, ValueTask<IReadOnlyList<CommandResult>> submission,
-        CancellationToken cancellationToken)
+        ILedgerService ledgers, LedgerName ledger, IReadOnlyList<Command> commands, bool isAtomic,
+        ValueTask<IReadOnlyList<CommandResult>> submission, CancellationToken cancellationToken)
     {
         var results = await submission;
         if (commands is TransactionBatch { ArePostings: true } || FindRetries(commands, results) is not { } retries)
+        {
+            return results;
+        }
+
+        // The shard has found the money reserved. After a later release, a refusal would suggest that the batch took no effect.
+        if (isAtomic && HasNewTransaction(commands, results))
         {
             return results;
         }
@@ -53,6 +59,9 @@ public static class ReleasedRetries
 
         return retries;
     }
+
+    private static bool HasNewTransaction(IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results) =>
+        commands.Where((_, item) => CommandResults.IsNew(results, item, out EntryPlace _)).Any(AtomicBatchRule.MakesTransaction);
 
     private static TransactionId? ReleasedBy(Command command) => command switch
     {

@@ -46,7 +46,7 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         using var lease = Memory.Lease(name);
         await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name)), cancellationToken);
         var submission = _service.SubmitAsync(name, commands, cancellationToken);
-        return (await ReleasedRetries.RefuseAsync(_service, name, commands, submission, cancellationToken)).ToArray();
+        return (await ReleasedRetries.RefuseAsync(_service, name, commands, isAtomic: false, submission, cancellationToken)).ToArray();
     }
 
     public async Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
@@ -56,7 +56,7 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         using var lease = Memory.Lease(name);
         await ReserveAsync(lease, commands, MemoryCosts.Of(commands, _service.MaySpanShards(name), atomic || preview), cancellationToken);
         var submission = _service.SubmitBatchAsync(name, commands, atomic, preview, cancellationToken);
-        return (await ReleasedRetries.RefuseAsync(_service, name, commands, submission, cancellationToken)).ToArray();
+        return (await ReleasedRetries.RefuseAsync(_service, name, commands, atomic, submission, cancellationToken)).ToArray();
     }
 
     public Task<AccountView?> FindAccountAsync(
