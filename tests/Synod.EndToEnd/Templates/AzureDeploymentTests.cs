@@ -47,6 +47,7 @@ public sealed class AzureDeploymentTests(PackageFeed feed, ITestOutputHelper log
             await AssertOnlyKeysOpenTheConsoleAsync(azure);
             var key = await CreateClientKeyAsync(azure);
             await AssertPaymentIsOneTraceAsync(azure, key, collector);
+            await AssertOrderRunsAgainAfterItsReleaseAsync(azure, key, collector);
             await ReplaceWhilePayingAsync(azure, key, second);
         }
         finally
@@ -113,7 +114,7 @@ public sealed class AzureDeploymentTests(PackageFeed feed, ITestOutputHelper log
         }
     }
 
-    private async Task AssertPaymentIsOneTraceAsync(ShopOnContainerApps azure, string key, SpanCollector collector)
+    private async Task RunSampleOrderAsync(ShopOnContainerApps azure, string key, SpanCollector collector)
     {
         var client = _app.Shell("dotnet run --project Shop.ClientApp");
         client.Environment["Synod__Gateways__0"] = azure.Gateways[0];
@@ -122,6 +123,20 @@ public sealed class AzureDeploymentTests(PackageFeed feed, ITestOutputHelper log
         client.Environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = collector.Url;
         client.Environment["OTEL_EXPORTER_OTLP_PROTOCOL"] = "http/protobuf";
         Assert.Contains("The receipt of ada:refund:1 is valid.", await Tool.RunAsync(client), StringComparison.Ordinal);
+    }
+
+    private async Task AssertOrderRunsAgainAfterItsReleaseAsync(ShopOnContainerApps azure, string key, SpanCollector collector)
+    {
+        var release = await CliRun.Of(
+            $"transaction void ada:reservation:order-1 --ledger books --server {azure.Urls[0]} --api-key {azure.Vault["first-key"]}");
+        Assert.True(release.Code == ExitCode.Ok, release.Error);
+
+        await RunSampleOrderAsync(azure, key, collector);
+    }
+
+    private async Task AssertPaymentIsOneTraceAsync(ShopOnContainerApps azure, string key, SpanCollector collector)
+    {
+        await RunSampleOrderAsync(azure, key, collector);
 
         // The call of a grain has a span on each side. A block needs the votes of two acceptors.
         var path = new Regex(@"^top up > (IWallet/TopUpAsync > ){2}.*submit-transactions > .*block > vote$");
