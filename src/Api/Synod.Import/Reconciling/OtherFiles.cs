@@ -152,7 +152,8 @@ internal sealed class OtherFiles(ImportMap map, MappedFile file, ILedgerLines so
             return;
         }
 
-        (first, last) = (first.AddDays(PostingDelayDays), last.AddDays(-PostingDelayDays));
+        first = first.AddDays(PostingDelayDays);
+        last = last.AddDays(-PostingDelayDays);
         var ids = await source.ReadAsync(account, file.Calendar.BeginOf(first.AddDays(1)), file.Calendar.BeginOf(last)).Take(MaxLines)
             .Where(line => ImportedLine.FitOf(line.Id, account) > 0).Take(MaxRecent).Select(line => line.Id).ToArrayAsync();
         var found = await source.FindAsync(ids);
