@@ -385,6 +385,9 @@ public sealed class RollScriptTests
         {
             var apps = new Apps();
             await apps.RollAsync("old");
+
+            // A first deployment stops the revision that has created the store.
+            apps.FewestRunning = int.MaxValue;
             return apps;
         }
 
