@@ -12,6 +12,10 @@ internal static class Bank
     private static readonly AccountId World = AccountId.Parse("world");
     private static readonly Asset Euro = Asset.Parse("EUR/2");
 
+    /// <summary>A chart that allows its two accounts.</summary>
+    public static ChartRule[] Chart =>
+        [new(World.Value) { Asset = Euro, Overdraft = Overdraft.Unlimited }, new(Till.Value) { Asset = Euro }];
+
     public static ILedgerGrain Of(IGrainFactory grains) => grains.GetGrain<ILedgerGrain>(Name.Value);
 
     public static Task OpenAsync(IGrainFactory grains, int shards = 1) => OpenAsync(Of(grains), shards);

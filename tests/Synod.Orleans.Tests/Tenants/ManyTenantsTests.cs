@@ -109,7 +109,7 @@ public sealed class ManyTenantsTests(ITestOutputHelper output)
         var app = new Subscribers();
         await using var cluster = new CountedCluster(3, accounts: 1, silo => app.AddTo(silo).AddSynodClient()
             .AddSynodSubscriptions<IWatcher>("tenant-", new() { Query = new() { Prefix = "till" } })
-            .Services.DeclareSynodLedgers("tenant-", new() { Chart = FirstChart }));
+            .Services.DeclareSynodLedgers("tenant-", new() { Chart = Bank.Chart }));
         await cluster.StartAsync(tenantsPerSilo);
         await Eventually.TrueAsync(() => app.Calls.DistinctBy(call => call.Key).Count() == cluster.Ledgers.Length);
 
