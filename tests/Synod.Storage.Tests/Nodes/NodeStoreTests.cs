@@ -210,6 +210,31 @@ public sealed class NodeStoreTests
         await Eventually.TrueAsync(() => Task.FromResult(trio[3].Missing.Count == 0));
     }
 
+    [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_machine_replaces_its_vote_for_a_block_that_lost(bool hasNextBlock)
+    {
+        await using var trio = new Trio();
+        await trio.StartAsync(1, 2, 3);
+        var chosen = Sample.Voted(round: 2, bytes: 32, proposer: 2);
+        await VoteAsync([3], slot: 1, Sample.Voted(round: 1));
+        await VoteAsync([1, 2], slot: 1, chosen);
+        await VoteAsync(hasNextBlock ? [1, 2, 3] : [], slot: 2, Sample.Voted(round: 0, proposer: 2));
+
+        var own = await Eventually.ReadAsync(
+            async () => (await VotesOf(3).ReadAsync(Sample.Shard, new Slot(1), default))!.State.Vote!,
+            vote => vote.Ballot == chosen.Promised);
+
+        Assert.Equal(chosen.Vote!.Value.ToArray(), own.Value.ToArray());
+
+        ISlotStore VotesOf(int node) => trio[node].Acceptors.VotesOf(node)!;
+
+        Task VoteAsync(int[] nodes, ulong slot, SlotState state) => Task.WhenAll(
+            nodes.Select(node => VotesOf(node).WriteAsync(Sample.Shard, new Slot(slot), state, SlotVersion.None, default).AsTask()));
+    }
+
     [FactIf(Has.Linux)]
     [Trait("Tier", "Thorough")]
     public async Task A_machine_outside_the_list_serves_without_an_acceptor_or_a_warning()

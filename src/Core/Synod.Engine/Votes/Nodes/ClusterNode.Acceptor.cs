@@ -163,7 +163,7 @@ public sealed partial class ClusterNode
                 heard.Add(shard, VoteMark.Of(slot, state));
                 if (state.Vote is not null && shard != NodeAcceptors.Plans)
                 {
-                    gaps.Voted(shard, slot.Number);
+                    gaps.Voted(shard, slot.Number, state.Vote.Ballot);
                     Voted?.Invoke(shard, slot.Number, state.Vote.Value);
                 }
             });

@@ -1,3 +1,4 @@
+using Synod.Consensus;
 using Synod.Engine.Ports;
 
 namespace Synod.Engine.Votes;
@@ -5,7 +6,8 @@ namespace Synod.Engine.Votes;
 /// <summary>Slots of a shard in which an acceptor may lack its vote.</summary>
 /// <param name="First">The first slot.</param>
 /// <param name="Last">The last slot.</param>
-internal readonly record struct VoteGap(ulong First, ulong Last);
+/// <param name="HasVotes">True if it has a vote in each, which may be for a block that was not chosen.</param>
+internal readonly record struct VoteGap(ulong First, ulong Last, bool HasVotes);
 
 /// <summary>
 /// Tracks the ranges of slots in which this node's acceptor lacks votes. It infers them from the slots of local writes and from the other
@@ -30,17 +32,56 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
     /// <summary>The shards in which this node's acceptor may lack votes.</summary>
     public IReadOnlyList<ShardKey> Shards => Read(() => _chains.Where(shard => shard.Value.Gaps.Count > 0).Select(s => s.Key).ToArray());
 
-    /// <summary>The number of slots in which this node's acceptor may lack its vote.</summary>
-    public long Count => Read(() => _chains.Values.SelectMany(chain => chain.Gaps).Sum(gap => (long)(gap.Last - gap.First + 1)));
+    /// <summary>
+    /// The number of slots in which this node's acceptor may lack its vote. Votes that only await a comparison do not count, since each
+    /// start of a leader leaves one.
+    /// </summary>
+    public long Count => Read(() => _chains.Values.SelectMany(chain => chain.Gaps).Where(gap => !gap.HasVotes)
+        .Sum(gap => (long)(gap.Last - gap.First + 1)));
 
     /// <summary>Records that the local acceptor has voted in a slot. Any slots that it skipped are recorded as missing.</summary>
-    public void Voted(ShardKey shard, ulong slot) => Reach(shard, slot, missing: slot - 1, newest: slot);
+    public void Voted(ShardKey shard, ulong slot, Ballot ballot)
+    {
+        var vote = new VoteMark(slot, ballot.Round, ballot.Proposer.Value, HasVoted: true);
+        lock (_lock)
+        {
+            var chain = ChainOf(shard);
+
+            // Round 0 belongs to the proposer of the block before. So if that proposer had round 0 there too, that vote was for its block.
+            var confirmsNewest = ballot.Round == 0 && chain.Compared == vote with { Slot = slot - 1 };
+            if (slot == chain.Newest + 1 && chain.Newest > 0 && !confirmsNewest)
+            {
+                chain.DoubtNewest();
+            }
+
+            chain.Reach(slot, missing: slot - 1, newest: slot);
+            if (slot == chain.Newest)
+            {
+                chain.Compared = vote;
+            }
+        }
+    }
 
     /// <summary>Records another acceptor's progress. Any slots by which the local acceptor is behind are recorded as missing.</summary>
     public void Heard(ShardKey shard, VoteMark mark)
     {
         var voted = mark.HasVoted ? mark.Slot : mark.Slot - 1;
-        Reach(shard, mark.Slot, missing: voted, newest: voted);
+        lock (_lock)
+        {
+            var chain = ChainOf(shard);
+            if (voted > chain.Newest)
+            {
+                chain.Compared = null;
+            }
+            else if (chain.Compared?.IsBefore(mark) == true)
+            {
+                // A later attempt, in that slot or the next, may have chosen another block.
+                chain.DoubtNewest();
+                chain.Compared = mark;
+            }
+
+            chain.Reach(mark.Slot, missing: voted, newest: voted);
+        }
     }
 
     /// <summary>The lowest range of a shard's slots in which the local acceptor may lack votes; null if there is none.</summary>
@@ -72,33 +113,19 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
             {
                 chain.Take(slot);
                 chain.Newest = slot - 1;
+                chain.Compared = null;
             }
         }
     }
 
-    private void Reach(ShardKey shard, ulong touched, ulong missing, ulong newest)
+    private Chain ChainOf(ShardKey shard)
     {
-        lock (_lock)
+        if (!_chains.TryGetValue(shard, out var chain))
         {
-            if (!_chains.TryGetValue(shard, out var chain))
-            {
-                _chains[shard] = chain = new Chain();
-            }
-
-            if (missing > chain.Newest && chain.Gaps.Count == MaxGaps)
-            {
-                chain.Gaps[^1] = chain.Gaps[^1] with { Last = missing };
-            }
-            else if (missing > chain.Newest)
-            {
-                // Start the range of missing votes at the last slot that has a local vote, because that vote may be for a block that was
-                // not chosen.
-                chain.Gaps.Add(new VoteGap(Math.Max(chain.Newest, 1), missing));
-            }
-
-            chain.Newest = Math.Max(chain.Newest, newest);
-            chain.Touched = Math.Max(chain.Touched, touched);
+            _chains[shard] = chain = new Chain();
         }
+
+        return chain;
     }
 
     private T Read<T>(Func<T> read)
@@ -119,6 +146,28 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
         /// <summary>The highest slot in which any acceptor is known to have a record.</summary>
         public ulong Touched { get; set; }
 
+        /// <summary>
+        /// The local vote in <see cref="Newest"/>, or the later progress of another acceptor for which that vote was doubted. Null if this
+        /// process has not cast that vote.
+        /// </summary>
+        public VoteMark? Compared { get; set; }
+
+        public void Reach(ulong touched, ulong missing, ulong newest)
+        {
+            if (missing > Newest)
+            {
+                // Start the range of missing votes at the last slot that has a local vote, because that vote may be for a block that was
+                // not chosen.
+                Add(new VoteGap(Math.Max(Newest, 1), missing, HasVotes: false));
+            }
+
+            Newest = Math.Max(Newest, newest);
+            Touched = Math.Max(Touched, touched);
+        }
+
+        /// <summary>Has the vote in <see cref="Newest"/> compared with those of the other acceptors.</summary>
+        public void DoubtNewest() => Add(new VoteGap(Newest, Newest, HasVotes: true));
+
         public void Take(ulong last)
         {
             Gaps[0] = Gaps[0] with { First = last + 1 };
@@ -126,6 +175,17 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
             {
                 Gaps.RemoveAt(0);
             }
+        }
+
+        private void Add(VoteGap gap)
+        {
+            if (Gaps.Count < MaxGaps)
+            {
+                Gaps.Add(gap);
+                return;
+            }
+
+            Gaps[^1] = new VoteGap(Gaps[^1].First, gap.Last, Gaps[^1].HasVotes && gap.HasVotes);
         }
     }
 }
