@@ -53,5 +53,17 @@ public class VoteGapsTests
         Assert.Empty(_gaps.Shards);
     }
 
+    [Fact]
+    public void A_slot_that_is_postponed_is_not_listed_however_often_it_was_doubted()
+    {
+        _gaps.Voted(Shard, 1, BallotOf(round: 0, proposer: 7));
+        _gaps.Heard(Shard, new VoteMark(1, 1, 8, HasVoted: false));
+        _gaps.Heard(Shard, new VoteMark(1, 1, 8, HasVoted: true));
+
+        _gaps.Postpone(Shard, 1);
+
+        Assert.Empty(_gaps.Shards);
+    }
+
     private static Ballot BallotOf(uint round, ulong proposer) => new(round, new ProposerId(proposer));
 }

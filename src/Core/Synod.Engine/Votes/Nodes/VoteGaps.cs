@@ -111,7 +111,7 @@ internal sealed class VoteGaps(IReadOnlyDictionary<ShardKey, ulong> whole)
         {
             if (_chains[shard] is var chain && slot == chain.Touched)
             {
-                chain.Take(slot);
+                chain.Gaps.RemoveAll(gap => gap.First == slot);
                 chain.Newest = slot - 1;
                 chain.Compared = null;
             }
