@@ -78,6 +78,9 @@ internal sealed class BackupRun(AuditedStore store, IBackupTarget target, Cancel
         }
     }
 
+    /// <summary>Records damage that the target has found in itself, which leaves the backup incomplete.</summary>
+    public void AddFault(string fault) => _faults.Add(fault);
+
     private static bool HasNoMajority(IReadOnlyList<AuditedAcceptor> set) =>
         set.Count(acceptor => acceptor.Votes is not null) < Quorum.Majority(set.Count);
 

@@ -15,6 +15,8 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
     public const string Grains = "grains";
     public const string Page = "page";
 
+    private const int RandomDigits = 16;
+
     /// <summary>Null for a name of another form.</summary>
     public static ObjectName? Parse(string name)
     {
@@ -29,9 +31,16 @@ internal sealed partial record ObjectName(ShardKey Shard, ulong First, ulong Las
     /// <summary>The beginning of the names of a ledger's objects.</summary>
     public static string PrefixOf(LedgerName ledger) => $"{Prefix}{ledger}/";
 
+    /// <summary>The random part of a valid name.</summary>
+    public static ulong RandomOf(string name) =>
+        ulong.Parse(name.AsSpan(name.LastIndexOf('.') - RandomDigits, RandomDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+
     /// <summary>A name with these parts that no other upload has.</summary>
-    public string Draw() =>
-        $"{PrefixOf(Shard.Ledger)}{Shard.Number}/{First}-{Last}.{Generation}-{RandomNumberGenerator.GetHexString(16, true)}.{Kind}";
+    public string Draw()
+    {
+        var random = RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true);
+        return $"{PrefixOf(Shard.Ledger)}{Shard.Number}/{First}-{Last}.{Generation}-{random}.{Kind}";
+    }
 
     [GeneratedRegex(
         @"^chains/([^/]+)/([0-9]{1,9})/([0-9]{1,18})-([0-9]{1,18})\.([0-9]{1,18})-[0-9a-f]{16}"

@@ -2,7 +2,7 @@ using Synod.Hosting;
 
 namespace Synod.Cli;
 
-/// <content>Lists the place, to find the objects that are lost and those that are no longer needed.</content>
+/// <content>Checks the place, to find the objects that are lost or damaged, and those that are no longer needed.</content>
 internal sealed partial class SegmentWriter
 {
     private const int DeletionsInSeries = 64;
@@ -54,6 +54,27 @@ internal sealed partial class SegmentWriter
         _listing = Place.List(ObjectName.Prefix);
         _absent = _manifest.ObjectNames();
         _absent.ExceptWith(_listing.Where(one => one.IsCurrent).Select(one => one.Name));
+    }
+
+    // A bucket verifies and repairs its objects by itself, and charges for downloads.
+    private ListedObject? FindDecayed(Timestamp began, CancellationToken cancel)
+    {
+        if (Place is not FolderObjectStore || _manifest.Completed is not { } completed)
+        {
+            return null;
+        }
+
+        var segments = _chains.Values.SelectMany(chain => chain.Segments);
+        foreach (var segment in SegmentScrub.DueBetween(completed, began.ToDateTimeOffset(), segments))
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (Download(segment) is null)
+            {
+                return segment;
+            }
+        }
+
+        return null;
     }
 
     private SweepResult Sweep()

@@ -102,6 +102,11 @@ internal sealed partial class SegmentWriter : IBackupTarget
         // The store may get its first key during the run, so "never" holds only for the commit that follows the read below.
         _manifest = _manifest with { HadKeys = _manifest.HadKeys is true ? true : null };
         await run.RunAsync();
+        if (run is { IsOfThisStore: true, Faults: [] } && FindDecayed(began, cancel) is { } decayed)
+        {
+            run.AddFault(decayed.DamageIn(Place).Message);
+        }
+
         if (run.IsOfThisStore && Keys is not null)
         {
             var access = await Keys.RenewAsync(this, _manifest.Access, cancel);
