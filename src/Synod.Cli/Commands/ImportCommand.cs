@@ -197,7 +197,7 @@ internal sealed class ImportCommand
     }
 
     private static async Task<IReadOnlyList<AccountCheck>> ChecksAsync(
-        FileTotals imported, WarmUpLoad? control, IImportTarget target, EndBalances? ends)
+        FileTotals imported, Rehearsal? control, IImportTarget target, EndBalances? ends)
     {
         // The control totals were checked before the ledger could refuse a line.
         var totals = control?.Totals is { } rehearsed && imported.RefusedByLedger <= rehearsed.RefusedByLedger ? rehearsed : imported;
@@ -212,7 +212,7 @@ internal sealed class ImportCommand
     private static string Describe(OpenQuestion question) => string.Join("\n  ", [question.Text, .. question.Summary ?? []]);
 
     // Checks the control totals in a dry run, and whether it proves a new mapping; null if neither is needed.
-    private async Task<WarmUpLoad?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map, bool needsProof)
+    private async Task<Rehearsal?> CheckFiguresAsync(CommandSession session, ImportFile input, ImportMap map, bool needsProof)
     {
         var given = _figures.GivenIn(session);
         if (given.Length == 0 && !(needsProof && map.IsConfirmed == false))
@@ -228,7 +228,7 @@ internal sealed class ImportCommand
     }
 
     // Only a closing balance needs the ledger.
-    private async Task<WarmUpLoad> RehearseAsync(CommandSession session, ImportFile input, ImportMap map, Choices figures)
+    private async Task<Rehearsal> RehearseAsync(CommandSession session, ImportFile input, ImportMap map, Choices figures)
     {
         var run = new DryRun();
         var found = figures.Of(ControlTotals.ClosingBalance) is not null && session.OptionalLedger is { } name
@@ -238,7 +238,7 @@ internal sealed class ImportCommand
             ? new ImportLedger(default, LedgerCalendar.OfUtc)
             : await ImportDates.OfAsync(session, found, session.Get(_effective));
         var source = found is null ? null : new LedgerLines(session.Client, books.Name, session.Cancel);
-        return await input.GuardAsync(() => WarmUpLoad.RunAsync(
+        return await input.GuardAsync(() => Rehearsal.RunAsync(
             map, input.Content, input.Scratch, books.Calendar, new ImportTally(), run, Compare, new ControlTotals(figures, books, source)));
 
         ComparedRun? Compare(MappedFile lines) => source is null

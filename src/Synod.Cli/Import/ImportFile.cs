@@ -74,9 +74,9 @@ internal sealed class ImportFile : IDisposable
 
     /// <summary>Finds a mapping for the file, and tries it on all of it unless a question is open.</summary>
     /// <exception cref="CliException">It is not a table of transactions.</exception>
-    public Task<(Suggestion Suggestion, WarmUpLoad? WarmUpLoad)> SuggestAsync(
+    public Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
         SuggestAnswers answers, DateTimeOffset today, Choices figures) =>
-        GuardAsync(() => WarmUpLoad.SuggestAsync(Content, answers, today, Scratch, figures));
+        GuardAsync(() => Rehearsal.SuggestAsync(Content, answers, today, Scratch, figures));
 
     public void Dispose()
     {

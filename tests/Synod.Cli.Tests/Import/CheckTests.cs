@@ -129,6 +129,6 @@ public class CheckTests
         "Date completed (UTC)",
         (await Downloads.MapOfAsync("Date started (UTC),Date completed (UTC),Amount\n2026-02-28,2026-03-02,-€4.00\n", "")).EffectiveAt);
 
-    private static async Task<WarmUpLoad> RunAsync(string file, string answers, params string[] figures) =>
+    private static async Task<Rehearsal> RunAsync(string file, string answers, params string[] figures) =>
         await Downloads.RunAsync(await Downloads.MapOfAsync(file, answers), Encoding.UTF8.GetBytes(file), figures);
 }

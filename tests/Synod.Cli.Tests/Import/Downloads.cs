@@ -23,11 +23,11 @@ internal static class Downloads
     }
 
     /// <summary>Suggests a mapping, and tries it on the whole file.</summary>
-    public static async Task<(Suggestion Suggestion, WarmUpLoad? Run)> TryAsync(byte[] content, string answers, string? netChange = null)
+    public static async Task<(Suggestion Suggestion, Rehearsal? Run)> TryAsync(byte[] content, string answers, string? netChange = null)
     {
         using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
         var figures = netChange is null ? null : new Choices([(ControlTotals.NetChange, netChange)]);
-        return await WarmUpLoad.SuggestAsync(
+        return await Rehearsal.SuggestAsync(
             new StatementFile(new MemoryStream(content), CancellationToken.None), Answers(answers), Today, scratch, figures);
     }
 
@@ -77,7 +77,7 @@ internal static class Downloads
             : null;
 
     /// <summary>A dry run with control totals, each a net change or an option with its figure: <c>--money-in 5</c>.</summary>
-    public static async Task<WarmUpLoad> RunAsync(ImportMap map, byte[] content, params string[] figures)
+    public static async Task<Rehearsal> RunAsync(ImportMap map, byte[] content, params string[] figures)
     {
         using var scratch = new ScratchFiles(Path.GetTempPath(), "", CancellationToken.None);
         var file = new StatementFile(new MemoryStream(content), CancellationToken.None);
@@ -86,7 +86,7 @@ internal static class Downloads
             ? (ControlTotals.Options.Single(option => option.Name == name), figure)
             : (ControlTotals.NetChange, text));
         var control = new ControlTotals(new Choices(given), ledger, null);
-        return await WarmUpLoad.RunAsync(map, file, scratch, ledger.Calendar, new ImportTally(), new DryRun(), control: control);
+        return await Rehearsal.RunAsync(map, file, scratch, ledger.Calendar, new ImportTally(), new DryRun(), control: control);
     }
 
     private static async Task<IReadOnlyList<Finding>> FindUnaccountedAsync(ImportMap map, byte[] content)

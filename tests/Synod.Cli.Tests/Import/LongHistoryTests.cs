@@ -20,7 +20,7 @@ public sealed class LongHistoryTests
         var source = new OldPostings(postings);
         var target = new DryRun();
 
-        var run = await WarmUpLoad.RunAsync(
+        var run = await Rehearsal.RunAsync(
             map, file, scratch, ledger.Calendar, new ImportTally(), target,
             lines => new(target, new ImportGuard(map, lines, source, ledger, scratch, allowsSimilar: false), source, ledger));
 

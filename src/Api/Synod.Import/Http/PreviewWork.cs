@@ -98,7 +98,7 @@ internal sealed class PreviewWork(
 
     private async Task<IReadOnlyList<Stream>> ReconcileAsync(StatementFile file, ImportMap? map)
     {
-        var found = map is null ? (await WarmUpLoad.SuggestAsync(file, form.Answers, today, scratch)).Suggestion : null;
+        var found = map is null ? (await Rehearsal.SuggestAsync(file, form.Answers, today, scratch)).Suggestion : null;
         var mapping = found is null ? form.Mapping! : MapText.Write(found);
         var reconciler = new Reconciler(_source, await ReadDatesAsync(), form.Choices, MaxReconciled);
         var result = found?.Questions is [_, ..] questions

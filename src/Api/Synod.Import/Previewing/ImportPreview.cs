@@ -69,29 +69,29 @@ internal sealed class PreviewWriter(
     public async Task<IReadOnlyList<Stream>> WriteAsync(SuggestAnswers answers, DateTimeOffset today)
     {
         var found = await Suggester.SuggestAsync(file, answers, today, scratch, SuggestionProof.NetChangeIn(figures));
-        var (suggestion, rehearsal) = await WarmUpLoad.TryAsync(found, RunAsync);
+        var (suggestion, rehearsal) = await Rehearsal.TryAsync(found, RunAsync);
         suggestion = suggestion.ConfirmedBy(rehearsal, HasYes);
         return Parts(MapText.Write(suggestion), suggestion.Questions, suggestion.Remarks, rehearsal);
     }
 
-    private Task<WarmUpLoad> RunAsync(ImportMap map)
+    private Task<Rehearsal> RunAsync(ImportMap map)
     {
         _refused = new(scratch.Create(), PreviewJson.Default.RefusedLine);
         _transactions = new(scratch.Create(), PreviewJson.Default.PlannedTransaction);
         var run = new DryRun(row => _transactions.Add(PlannedTransaction.Of(row)));
-        return WarmUpLoad.RunAsync(
+        return Rehearsal.RunAsync(
             map, file, scratch, ledger.Calendar, new ImportTally((line, _) => _refused.Add(line)), run,
             lines => source is null ? null : new(run, new ImportGuard(map, lines, source, ledger, scratch, allowsSimilar), source, ledger),
             new ControlTotals(figures, ledger, source));
     }
 
     private Stream[] Parts(
-        string mapping, IReadOnlyList<OpenQuestion> questions, IReadOnlyDictionary<string, string> remarks, WarmUpLoad? run)
+        string mapping, IReadOnlyList<OpenQuestion> questions, IReadOnlyDictionary<string, string> remarks, Rehearsal? run)
     {
         // A client posts the transactions that it gets, so it gets none while a question is open.
         if (run is null || questions.Count > 0)
         {
-            run = new WarmUpLoad(new ImportTally(), new DryRun(), null);
+            run = new Rehearsal(new ImportTally(), new DryRun(), null);
             _refused = new(new MemoryStream(), PreviewJson.Default.RefusedLine);
             _transactions = new(new MemoryStream(), PreviewJson.Default.PlannedTransaction);
         }

@@ -13,7 +13,7 @@ internal static class SuggestionProof
 
     /// <summary>A copy that is confirmed if a dry run proves it or a person says yes, and that asks for one of these otherwise.</summary>
     /// <param name="run">The dry run; null if a question is open.</param>
-    public static Suggestion ConfirmedBy(this Suggestion suggestion, WarmUpLoad? run, bool hasYes) => run switch
+    public static Suggestion ConfirmedBy(this Suggestion suggestion, Rehearsal? run, bool hasYes) => run switch
     {
         null => suggestion,
         { Confirmation: { } question } when !hasYes => suggestion with { Questions = [question] },

@@ -4,7 +4,7 @@ namespace Synod.Import;
 /// <param name="Tally">Its counts.</param>
 /// <param name="Target">Its transactions and balances.</param>
 /// <param name="Warning">A warning about the file; null for none.</param>
-internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warning)
+internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warning)
 {
     private const int Batch = 256;
 
@@ -20,7 +20,7 @@ internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warn
     /// <summary>Reads a file by a mapping, and sends nothing.</summary>
     /// <exception cref="ChoiceException">A control total cannot be read, or differs.</exception>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
-    public static async Task<WarmUpLoad> RunAsync(
+    public static async Task<Rehearsal> RunAsync(
         ImportMap map, StatementFile file, ScratchFiles scratch, LedgerCalendar calendar, ImportTally tally, DryRun target,
         Func<MappedFile, ComparedRun?>? compare = null, ControlTotals? control = null)
     {
@@ -46,7 +46,7 @@ internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warn
             await compared.CompareBalancesAsync(totals, ends);
         }
 
-        return new WarmUpLoad(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
+        return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
         {
             Totals = totals,
             Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals),
@@ -55,7 +55,7 @@ internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warn
 
     /// <summary>Finds a mapping for a file, and tries it on all of it unless a question is open.</summary>
     /// <exception cref="FormatException">It is not a table of transactions.</exception>
-    public static async Task<(Suggestion Suggestion, WarmUpLoad? WarmUpLoad)> SuggestAsync(
+    public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> SuggestAsync(
         StatementFile file, SuggestAnswers answers, DateTimeOffset today, ScratchFiles scratch, Choices? figures = null)
     {
         var suggestion = await Suggester.SuggestAsync(file, answers, today, scratch, SuggestionProof.NetChangeIn(figures));
@@ -63,8 +63,8 @@ internal sealed record WarmUpLoad(ImportTally Tally, DryRun Target, string? Warn
     }
 
     /// <summary>Runs a suggestion, unless a question is open. What it does not account for in the whole file becomes a question.</summary>
-    public static async Task<(Suggestion Suggestion, WarmUpLoad? WarmUpLoad)> TryAsync(
-        Suggestion suggestion, Func<ImportMap, Task<WarmUpLoad>> run)
+    public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> TryAsync(
+        Suggestion suggestion, Func<ImportMap, Task<Rehearsal>> run)
     {
         try
         {
