@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Synod.Drill;
 
 /// <content>The checks of a struck machine and of its ledgers, while the strike lasts.</content>
@@ -18,14 +20,27 @@ internal sealed partial class FaultDrill
         await PayEverywhereAsync();
         await ReadAtVictimsAsync(strike);
 
-        // A silo is demoted only until Orleans declares it dead. Recovery from two faults may wait for that verdict.
+        // Recovery from two faults may wait until Orleans declares a silo dead.
         if (strike.Faults is [{ Kind: FaultKind.Freeze } freeze])
         {
-            var frozen = _cluster.Machines[freeze.Victim];
-            var health = await Eventually.ReadAsync(
-                () => _cluster.TryGetAsync(_cluster.Sound.First(), "/health/ready"), text => text is not null);
-            var isDemoted = health!.Contains($"{frozen.Address}:{frozen.SiloPort} is demoted", StringComparison.Ordinal);
-            _log.Fail(isDemoted ? [] : [$"Payments have waited until Orleans declared {frozen.Name} dead."]);
+            _log.Fail(await FindAsync(() => FindLateFailoverAsync(_cluster.Machines[freeze.Victim])));
+        }
+    }
+
+    // A silo is demoted only until Orleans declares it dead, so a demotion that shows after the payments proves that they came first.
+    // It may have yet to come: the payments do not wait for a silo that leads none of their shards.
+    private async Task<IEnumerable<string>> FindLateFailoverAsync(ClusterMachine frozen)
+    {
+        var waited = Stopwatch.StartNew();
+        var isDemoted = false;
+        await Pause.UntilAsync(HasVerdictAsync, default);
+        return isDemoted ? [] : [$"Payments have waited until Orleans declared {frozen.Name} dead."];
+
+        async Task<bool> HasVerdictAsync()
+        {
+            var health = await _cluster.TryGetAsync(_cluster.Sound.First(), "/health/ready");
+            isDemoted = health?.Contains($"{frozen.Address}:{frozen.SiloPort} is demoted", StringComparison.Ordinal) == true;
+            return isDemoted || waited.Elapsed > _plan.Patience;
         }
     }
 
