@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 
@@ -74,7 +75,13 @@ public sealed class TutorialTests(PackageFeed feed) : IDisposable
                 await host.EndAsync();
             }
         }
+
+        // Aspire's host ends before its silos, which write beside their signing key as they stop.
+        await Eventually.ReadAsync(ListProgramsAsync, programs => programs.Length == 0);
     }
+
+    private async Task<string> ListProgramsAsync() =>
+        (await Tool.TryAsync(new ProcessStartInfo("pgrep", ["-l", "-f", _app.Folder]))).Output;
 
     // Aspire keeps the output of each program in a file, with a number and a time before each line. Orleans may add warnings.
     private string? ReadClientOutput() => Directory.EnumerateFiles(_app.Temp, "*_out*", SearchOption.AllDirectories)
