@@ -67,7 +67,7 @@ long_units() {
     esac
   done
   for project in $(projects_with '"Store", "Any"'); do classes postgres "$project" 'Store=Any&Soak!=OnPostgres' postgres; done
-  printf '%s\n' 'clients clients run_node clients only' 'console console run_node console only' 'culture culture culture' 'wine wine under_wine'
+  printf '%s\n' 'clients clients run_node clients only' 'console console long_console' 'culture culture culture' 'wine wine under_wine'
 }
 
 soak_units() {
@@ -119,6 +119,12 @@ run_classes() {
 
 # run_node PART [only]
 run_node() { SYNOD_LONG_TESTS=${2:-1} "$1"; add_node "$1"; }
+
+# In a network of its own: Chromium aborts its requests whenever the machine gets an address, as it does from the tests of pods.
+long_console() {
+  SYNOD_LONG_TESTS=only part console unshare --net sh -c 'ip link set lo up && npm test --prefix clients'
+  add_node console
+}
 
 # run_program PROJECT ARGUMENT...
 run_program() { if part "$unit" dotnet "$(dll_of "$1")" "${@:2}"; then add 0 1 0; else add 1 0 1; fi; }
