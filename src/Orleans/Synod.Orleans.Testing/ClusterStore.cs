@@ -2,6 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Orleans.Configuration;
 using Orleans.TestingHost;
 using Synod.Client;
 using Synod.Grains;
@@ -18,6 +19,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
 {
     // The smallest set in which a majority differs from all.
     private const int DefaultAcceptors = 3;
+    private const int DirectoryCacheSize = 16_384;
 
     private readonly MemoryReminderTable _reminders = new();
     private MemoryStore? _store;
@@ -32,6 +34,9 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
             // A machine that runs tests is often starved, and a failover would surprise a test.
             options.FailoverAfter = FailoverLimit.Max;
         });
+
+        // Orleans allocates these caches up front, 18 MB by default. Each silo's start forces a full collection, which scans them all.
+        silo.Configure<GrainDirectoryOptions>(directory => directory.CacheSize = DirectoryCacheSize);
 
         // A test may register a fake clock by itself. On one that is far from the real time, a second silo would not join.
         silo.Services.TryAddKeyedSingleton(TimeProviderNames.Membership, TimeProvider.System);
