@@ -18,7 +18,8 @@ internal static class ThisMachine
     /// <summary>The bank's whole file, in or above the checkout; null for none.</summary>
     public static string? WholeBankFile { get; } = FindAbove(Path.Combine("shared", "data", "berka", "trans.asc"));
 
-    private static bool HasBrowser => (IsOnPath("chromium") || Environment.GetEnvironmentVariable("CHROMIUM") is not null)
+    private static bool HasBrowser =>
+        (IsOnPath("chromium-headless-shell") || IsOnPath("chromium") || Environment.GetEnvironmentVariable("CHROMIUM") is not null)
         && Directory.Exists(Path.Combine(Checkout.Root, "clients", "node_modules", "playwright-core"));
 
     /// <summary>The reason to skip a test with these needs; null if the test can run.</summary>
