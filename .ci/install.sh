@@ -43,15 +43,15 @@ if [ "${1:-}" = wine ]; then
   exit
 fi
 
-# The tests would fetch Azurite at its first use, and wait for minutes.
-npx --yes --package "$(grep -o 'azurite@[0-9.]*' tests/Synod.TestKit/Azurite/AzuritePackage.cs)" --call true &
+# The tests cannot fetch Azurite, since their lanes have no network.
+mkdir -p artifacts
+package=$(grep -o 'azurite@[0-9.]*' tests/Synod.TestKit/Azurite/AzuritePackage.cs)
+npx --yes --package "$package" --call 'command -v azurite-table' >artifacts/azurite-path &
 azurite=$!
-npm ci --prefix clients --no-audit --no-fund &
-modules=$!
 
 packages=(iproute2 procps postgresql pgbouncer golang-go golang-golang-x-mod-dev fonts-dejavu-core libfaketime zsh)
 packages+=(patroni python3-etcd haproxy)
-[ -n "${CHROMIUM:-}" ] || packages+=(chromium)
+[ -n "${CHROMIUM:-}" ] || packages+=(chromium-headless-shell)
 debian "${packages[@]}"
 
 conda rabbitmq rabbitmq-server=4.2.5
@@ -60,8 +60,10 @@ conda tools kubernetes-helm=4.2.0 kubernetes-client=1.34.3 kubernetes-server=1.3
 
 # conda-forge's Bicep is too old for the templates.
 bicep=0.49.2
-dotnet package download "Azure.Bicep.CommandLine.linux-x64@$bicep" --output artifacts/tools/nuget
+[ -d "artifacts/tools/nuget/azure.bicep.commandline.linux-x64/$bicep" ] ||
+  dotnet package download "Azure.Bicep.CommandLine.linux-x64@$bicep" --output artifacts/tools/nuget
 install "artifacts/tools/nuget/azure.bicep.commandline.linux-x64/$bicep/tools/bicep" artifacts/tools/bin/bicep
 
-wait "$modules"
+bash clients/install.sh
+dotnet tool restore
 wait "$azurite"

@@ -1,8 +1,11 @@
-# shellcheck shell=bash disable=SC2034 # .ci/run reads some of the variables.
+# shellcheck shell=bash disable=SC2034,SC2154 # It shares variables with .ci/run.
 # The modes --long and --soak of .ci/run, which sources this file.
 #
 # Their work is a list of units, mostly test classes. Each is a line: PART NAME COMMAND...
-# A unit that has ended leaves artifacts/MODE/NAME.result, with one line: passed|failed TIME SECONDS TESTS SOURCE.
+# A unit that has ended leaves artifacts/MODE/NAME.result, with one line: passed|failed TIME SECONDS TESTS KEY.
+
+# shellcheck source=.ci/inputs.sh
+source .ci/inputs.sh
 
 # RolloutTests upgrades from this commit, version 1.10.0, and returns to it.
 previous_release=5d3486106961b49451ca7a378aefebc8112d2e93
@@ -14,7 +17,7 @@ declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [o
 queued=(packages console processes orleans postgres clients service simulation storage bugs counts)
 
 # Those without deadlines, which can live on the processor time that the drills leave.
-patient=(simulation packages storage service)
+patient=(simulation packages orleans storage service)
 
 read_options() {
   local usage='Usage: .ci/run [--long [--minutes MINUTES] | --soak MINUTES] [--no-build] [PART | CLASS]...'
@@ -35,27 +38,24 @@ read_options() {
   done
 }
 
-dll_of() { echo "tests/Synod.$1/bin/Debug/net10.0/Synod.$1.dll"; }
-
 # classes PART PROJECT FILTER [STORE]: a unit for each class that has such tests.
 classes() {
   SYNOD_TEST_STORE=${4:-} dotnet test "$(dll_of "$2")" --list-tests --filter "$3" |
     sed -nE 's/^    (Synod[A-Za-z0-9_.+]*)\.[A-Za-z0-9_]+([(<].*)?$/\1/p' | sort -u |
-    awk -v part="$1" -v project="$2" -v filter="$3" -v store="${4:-}" -v packing="${packing:-}" '{
+    awk -v part="$1" -v project="$2" -v filter="$3" -v store="${4:-}" -v packing="${packing:-}" -v timed="${timed:-}" '{
       name = project "-" substr($0, 7) (store ? "-" store : "")
       own = /\.DrillTests\+/ ? "drills" : $0 ~ "[.](" packing ")$" ? "packages" : part
+      if (own == "service" && $0 ~ "[.](" timed ")$") own = "processes"
       if (/\.RebuildTests$/) own = "rebuild"
       print own, name, "run_classes", project, filter, store
     } END { exit !NR }' || refuse "The tests of $2 cannot be listed."
 }
 
-# projects_with PATTERN: the test projects whose source has it.
-projects_with() { git grep -lE --untracked "$1" 'tests/*Tests*.cs' | cut -d / -f 2 | cut -d . -f 2- | sort -u; }
-
 long_units() {
-  local long='Tier=Long&Soak!=Only' project packing
+  local long='Tier=Long&Soak!=Only' project packing timed
   # These classes share the packages that their test host packs.
   packing=$(git grep -lF 'Collection(nameof(PackageFeed))' tests | xargs -r basename -s .cs | paste -sd '|')
+  timed=$(git grep -lF '"Lane", "Deadlines"' 'tests/*.cs' | xargs -r basename -s .cs | paste -sd '|')
   for project in $(projects_with '"Tier", "Long"'); do
     case $project in
       EndToEnd) classes processes "$project" "$long" ;;
@@ -67,7 +67,7 @@ long_units() {
     esac
   done
   for project in $(projects_with '"Store", "Any"'); do classes postgres "$project" 'Store=Any&Soak!=OnPostgres' postgres; done
-  printf '%s\n' 'clients clients run_node clients only' 'console console long_console' 'culture culture culture' 'wine wine under_wine'
+  printf '%s\n' 'clients clients run_node clients only' 'console console run_node console only' 'culture culture culture' 'wine wine under_wine'
 }
 
 soak_units() {
@@ -107,7 +107,7 @@ run_class() {
     return
   fi
   SYNOD_TEST_STORE=${3:-} tests "$unit" "$(dll_of "$1")" --settings .runsettings --filter "$2" \
-    --blame-hang-timeout 30min --blame-hang-dump-type mini -- xUnit.ParallelizeTestCollections=false
+    --blame-hang-timeout "$watchdog" --blame-hang-dump-type mini -- xUnit.ParallelizeTestCollections=false
 }
 
 class_of() { echo "Synod.$(cut -d - -f 2 <<<"$1")."; }
@@ -120,14 +120,8 @@ run_classes() {
 # run_node PART [only]
 run_node() { SYNOD_LONG_TESTS=${2:-1} "$1"; add_node "$1"; }
 
-# In a network of its own: Chromium aborts its requests whenever the machine gets an address, as it does from the tests of pods.
-long_console() {
-  SYNOD_LONG_TESTS=only part console unshare --net sh -c 'ip link set lo up && npm test --prefix clients'
-  add_node console
-}
-
 # run_program PROJECT ARGUMENT...
-run_program() { if part "$unit" dotnet "$(dll_of "$1")" "${@:2}"; then add 0 1 0; else add 1 0 1; fi; }
+run_program() { if part "$unit" "${lane[@]}" dotnet "$(dll_of "$1")" "${@:2}"; then add 0 1 0; else add 1 0 1; fi; }
 
 # The quick tier as a build on Windows runs it for a German user. The other builds have no cultures.
 culture() {
@@ -152,7 +146,7 @@ under_wine() {
 record() {
   local result=passed
   [ "$2" -eq 0 ] || result=failed
-  echo "$result $(date +%s) $3 $4 $source" >"artifacts/$mode/$1.result"
+  echo "$result $(date +%s) $3 $4 $(awk -v name="$1" '$2 == name { print $3 }' <<<"$units")" >"artifacts/$mode/$1.result"
   printf '%s %5d s  %s\n' $result "$3" "$1"
 }
 
@@ -169,39 +163,47 @@ record_classes() {
   done
 }
 
-# run_batch NAME[,NAME]... COMMAND...: its log has the first name.
+# run_batch NAME[,NAME]... PART INPUTS COMMAND...: its log has the first name.
 run_batch() {
-  local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=()
+  local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=() lane=("${with_deadlines[@]}") watchdog=10min
   IFS=, read -r -a names <<<"$1"
-  "${@:2}" >/dev/null </dev/null
+  case $2 in
+    # These restore packages, so they have the machine's network. They share a lane, in which one batch runs at a time.
+    packages | rebuild | culture) lane=(flock "artifacts/$mode/network.lock") ;;
+    simulation | orleans | storage | service | seeds | bugs) lane=("${without_deadlines[@]}") ;;
+  esac
+  [[ $mode == long && $2 != drills ]] || watchdog=30min
+  [[ $mode == soak || $3 == . || $2 == @(culture|wine) ]] || local -x SYNOD_TEST_INPUTS="${3//,/ } ${common_inputs[*]}"
+  "${@:4}" >/dev/null </dev/null
   fail_unexpected_skips
-  if [ "$2" = run_classes ]; then record_classes; else record "$1" "$failed" $((SECONDS - start)) "$passed"; fi
+  if [ "$4" = run_classes ]; then record_classes; else record "$1" "$failed" $((SECONDS - start)) "$passed"; fi
 }
 
-# with_states: puts STATE TIME TESTS before each unit. A pass is "done" until the source changes, or with fresh seeds until the next run.
+# with_states: turns each unit into STATE TIME TESTS PART NAME INPUTS COMMAND...
+# A pass is "done" until the unit's key changes, or with fresh seeds until the next run.
 with_states() {
-  local part name command result time tests of
-  while read -r part name command; do
+  local part name key command result time tests of
+  while read -r part name key command; do
     result=left time=0 tests=0 of=''
     [ ! -s "artifacts/$mode/$name.result" ] || read -r result time _ tests of <"artifacts/$mode/$name.result"
     [[ $mode-$part != soak-@(seeds|drills) || $time -ge $began ]] || of=''
-    [ "$result" != passed ] || if [ "$of" = "$source" ]; then result='done'; else result=left; fi
+    [ "$result" != passed ] || if [ "$of" = "$key" ]; then result='done'; else result=left; fi
     echo "$result $time $tests $part $name $command"
   done
 }
 
-# batches_of PART...: their open units as lines of NAME[,NAME]... COMMAND...
+# batches_of PART...: their open units as lines of NAME[,NAME]... PART INPUTS COMMAND...
 # Failed units come first. If the minutes are limited, those whose last run is the oldest come next.
+# The units of a batch have the same inputs, so that none can read a file that only another declares.
 batches_of() {
   local part
   for part in "$@"; do
     grep "^$part " <<<"$units" | with_states | awk -v size="${batch_sizes[$part]:-1}" '$1 != "done" { $3 = size; print }'
   done | sort -s -k 1,1 ${minutes:+-k 2,2n} | awk '{
-    command = $6
-    for (i = 7; i <= NF; i++) command = command " " $i
-    kind = $4 command
-    if (seen[kind]++ % $3) names[last[kind]] = names[last[kind]] "," $5
-    else { last[kind] = ++n; names[n] = $5; commands[n] = command }
+    command = $4
+    for (i = 6; i <= NF; i++) command = command " " $i
+    if (seen[command]++ % $3) names[last[command]] = names[last[command]] "," $5
+    else { last[command] = ++n; names[n] = $5; commands[n] = command }
   } END { for (i = 1; i <= n; i++) print names[i], commands[i] }'
 }
 
@@ -230,30 +232,24 @@ select_units() {
   done
 }
 
-# The commit, and a checksum of the changes since.
-describe_source() {
-  echo "$(git rev-parse --short HEAD)-$({ git diff HEAD; git ls-files -oz --exclude-standard | xargs -0r cat; } | cksum | cut -d ' ' -f 1)"
-}
-
 run_units() {
-  local lane list queue beside states
+  local group list queue beside states given_seed=${PROPERTY_SEED:-}
   export SYNOD_LONG_TESTS=1
-  [ "$mode" = long ] || export SYNOD_SOAK_TESTS=1 PROPERTY_SEED=$RANDOM
+  [ "$mode" = long ] || export SYNOD_SOAK_TESTS=1 PROPERTY_SEED=${given_seed:-$RANDOM}
   mkdir -p "artifacts/$mode"
-  source=$(describe_source)
 
-  # Discovery starts a test host for each project, so a resumed run keeps its list.
-  list=artifacts/$mode/units-$source
+  # Discovery starts a test host for each project, so the list is kept until a test or a script changes.
+  list=artifacts/$mode/units-$(checksum .ci 'tests/*.cs')
   [[ $mode == long && -f $list ]] || { "${mode}_units" >"$list.new" && mv "$list.new" "$list"; }
-  units=$(select_units "$(<"$list")" | awk '!seen[$2]++') || exit
+  units=$(select_units "$(<"$list")" | awk '!seen[$2]++' | with_keys "$given_seed") || exit
   began=$(date +%s)
-  echo "$(with_states <<<"$units" | grep -c ^done) of $(wc -l <<<"$units") units have already passed on this source."
+  echo "$(with_states <<<"$units" | grep -c ^done) of $(wc -l <<<"$units") units have already passed with the same inputs."
   [ "$mode" = long ] || echo "PROPERTY_SEED=$PROPERTY_SEED"
   queue=$(batches_of "${queued[@]}") beside=$(batches_of "${patient[@]}")
   rm -rf "artifacts/$mode"/*.taken
 
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
-  trap 'for lane in $(jobs -pr); do kill -- "-$lane"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
+  trap 'for group in $(jobs -pr); do kill -- "-$group"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
   # Three lanes keep two processors busy. Two of them start after the drills, which leave room for a fourth.
   run_lane "$beside" &
@@ -266,6 +262,7 @@ run_units() {
   # These need all processors.
   run_lane "$(batches_of rebuild culture wine)"
 
+  report_times
   states=$(with_states <<<"$units")
   passed=$(awk '$1 != "left" { n += $3 } END { print n + 0 }' <<<"$states")
   fail_each "Failed units, with logs in artifacts/$mode" "$(awk '$1 == "failed" { print "  " $5 }' <<<"$states")"

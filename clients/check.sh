@@ -2,15 +2,9 @@
 # Checks and tests the clients, against the Debug build of the solution. `npm run check` lints their JavaScript and TypeScript.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-tools=$PWD/artifacts/client-tools
-export PATH=$tools/bin:$PWD/clients/node_modules/.bin:$PATH CGO_ENABLED=0 GOTOOLCHAIN=local GOPROXY=off
+export PATH=$PWD/artifacts/client-tools/bin:$PWD/clients/node_modules/.bin:$PATH CGO_ENABLED=0 GOTOOLCHAIN=local GOPROXY=off
 
-if ! cmp -s clients/environment.yml "$tools/environment.yml"; then
-  micromamba create --yes --quiet --prefix "$tools" --file clients/environment.yml
-  cp clients/environment.yml "$tools"
-fi
-[ -d clients/node_modules ] || npm ci --prefix clients --no-audit --no-fund
-
+bash clients/install.sh
 npm run --prefix clients/typescript prepare
 if [ "${SYNOD_LONG_TESTS:-}" = only ]; then
   grep -l longTest clients/conformance/*.test.js | xargs node --test --test-reporter=spec --test-concurrency=1

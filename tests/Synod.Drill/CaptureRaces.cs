@@ -17,6 +17,7 @@ internal sealed class CaptureRaces(FaultyCluster cluster, int shards) : IDisposa
         .First(id => shards == 1 || Placement.ShardOf(id, shards) != Placement.ShardOf(Customer, shards));
 
     private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(4));
+    private readonly Random _random = new(cluster.Seed + shards);
     private Task _racing = Task.CompletedTask;
     private int _orders;
     private int _refusedRaises;
@@ -75,7 +76,7 @@ internal sealed class CaptureRaces(FaultyCluster cluster, int shards) : IDisposa
     private async Task CaptureAsync(TransactionId order)
     {
         // A raise has more steps, and would hardly ever come first without these reads.
-        for (var reads = Random.Shared.Next(4); reads > 0; reads--)
+        for (var reads = _random.Next(4); reads > 0; reads--)
         {
             await cluster.CallAsync(client => client.ReadTransactionAsync(_ledger, order));
         }

@@ -9,6 +9,7 @@ internal sealed class CardRaces(FaultyCluster cluster) : IDisposable
     private static readonly LedgerName Cards = LedgerName.Parse("cards");
 
     private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(4));
+    private readonly Random _random = new(cluster.Seed);
     private Task _racing = Task.CompletedTask;
     private int _ids;
     private int _raises;
@@ -41,7 +42,7 @@ internal sealed class CardRaces(FaultyCluster cluster) : IDisposable
         while (await _pace.WaitForNextTickAsync())
         {
             var id = open ?? (await ReserveAsync(replaces: null))!.Id;
-            var posts = Random.Shared.Next(2) == 0;
+            var posts = _random.Next(2) == 0;
             var answers = await Task.WhenAll(ReserveAsync(id), ReserveAsync(id), PostOrVoidAsync(id, posts));
 
             var winner = Assert.Single(answers.OfType<TransactionDetails>());
@@ -63,7 +64,7 @@ internal sealed class CardRaces(FaultyCluster cluster) : IDisposable
     private async Task<TransactionDetails?> PostOrVoidAsync(TransactionId id, bool posts)
     {
         // A replacement has more steps, and would hardly ever win without these reads.
-        for (var reads = Random.Shared.Next(5); reads > 0; reads--)
+        for (var reads = _random.Next(5); reads > 0; reads--)
         {
             await cluster.CallAsync(client => client.ReadTransactionAsync(Cards, id));
         }

@@ -51,7 +51,7 @@ internal sealed class Crowd(FaultyCluster cluster) : IDisposable
         while (await _pace.WaitForNextTickAsync())
         {
             _bursts++;
-            _machine = Random.Shared.GetItems(cluster.SoundUrls, 1)[0];
+            _machine = cluster.NextSoundUrl();
             Assert.All(await Task.WhenAll(Payers.Select(payer => TryPayAsync($"{payer}-{_bursts}", Bank, payer))), Assert.NotNull);
             await Task.WhenAll(Payers.Select(SpendTwiceAsync));
             var seller = await cluster.CallAsync(client => client.ReadAccountAsync(Market, Seller));

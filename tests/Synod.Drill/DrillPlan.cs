@@ -24,6 +24,9 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
     /// <summary>Another clone, whose build only machine 1 runs.</summary>
     public string? Beside { get; init; }
 
+    /// <summary>The seed of the drawn strikes, and of the clients' choices.</summary>
+    public int Seed { get; init; }
+
     public TimeSpan Patience { get; init; }
 
     /// <summary>The value of the machines' <c>--failover-after</c>; null for their default.</summary>

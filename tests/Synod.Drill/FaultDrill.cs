@@ -89,6 +89,7 @@ internal sealed partial class FaultDrill : IAsyncDisposable
             Shards = shards,
             Clients = clients,
             Pace = pace,
+            Random = new Random(_plan.Seed + shards),
             IsMeasured = url => _cluster.SoundUrls.Contains(url),
         };
 

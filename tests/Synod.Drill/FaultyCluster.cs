@@ -16,6 +16,7 @@ internal sealed partial class FaultyCluster : IAsyncDisposable
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly DrillPlan _plan;
     private readonly FaultLog _log;
+    private readonly Random _random;
 
     // The number of the acceptor on each node or account.
     private readonly int[] _acceptors;
@@ -25,6 +26,7 @@ internal sealed partial class FaultyCluster : IAsyncDisposable
     public FaultyCluster(DrillPlan plan, FaultLog log)
     {
         (_plan, _log, _acceptors) = (plan, log, [.. Enumerable.Range(1, plan.IsNodes ? plan.Size : plan.Accounts)]);
+        _random = new Random(plan.Seed);
         Machines = ProcessCluster.OfNodes(_scratch.Root, plan.Size);
         (Machines.Program, Machines[1].Program) = (plan.Program, plan.ProgramBeside);
         Machines.Log = (machine, line) => log.Note(line, machine.Name);
@@ -42,6 +44,8 @@ internal sealed partial class FaultyCluster : IAsyncDisposable
             "DOTNET_TC_CallCountingDelayMs=64", .. plan.WrongClocks.Contains(machine.Number) ? ClockOf(machine).Launcher : [],
         ];
     }
+
+    public int Seed => _plan.Seed;
 
     /// <summary>The administrator's key.</summary>
     public string ApiKey { get; } = "synod_" + RandomNumberGenerator.GetHexString(64, lowercase: true);
@@ -96,9 +100,18 @@ internal sealed partial class FaultyCluster : IAsyncDisposable
         }
     }
 
+    /// <summary>The address of a machine that no fault has hit, drawn from the seed.</summary>
+    public Uri NextSoundUrl()
+    {
+        lock (_random)
+        {
+            return _random.GetItems(SoundUrls, 1)[0];
+        }
+    }
+
     /// <summary>The same as the administrator, to any sound machine.</summary>
     public Task<T?> TryAsync<T>(Func<SynodClient, Task<T>> call)
-        where T : class => TryAsync(Random.Shared.GetItems(SoundUrls, 1)[0], ApiKey, call);
+        where T : class => TryAsync(NextSoundUrl(), ApiKey, call);
 
     /// <summary>Repeats a request until it has a response.</summary>
     public async Task<T> CallAsync<T>(Func<SynodClient, Task<T>> call)

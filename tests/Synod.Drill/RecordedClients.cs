@@ -46,6 +46,9 @@ internal sealed class RecordedClients : IDisposable
 
     public int Clients { get; init; } = 4;
 
+    /// <summary>Chooses the calls and their machines. It is used only under the lock.</summary>
+    public Random Random { private get; init; } = new(Effort.Seed);
+
     /// <summary>About the time between two calls of a client.</summary>
     public TimeSpan Pace { get; init; } = TimeSpan.FromMilliseconds(250);
 
@@ -138,7 +141,7 @@ internal sealed class RecordedClients : IDisposable
         {
             while (true)
             {
-                var operation = _workload.Next(Random.Shared);
+                var operation = _workload.Next(Random);
                 if (operation is Operation.Do { Command: ReverseTransaction reverse })
                 {
                     _reversals.Add(reverse.Id);
@@ -152,7 +155,13 @@ internal sealed class RecordedClients : IDisposable
         }
     }
 
-    private Uri AnyUrl() => _options.Addresses[Random.Shared.Next(_options.Addresses.Count)];
+    private Uri AnyUrl()
+    {
+        lock (_lock)
+        {
+            return _options.Addresses[Random.Next(_options.Addresses.Count)];
+        }
+    }
 
     private async Task<CallEnd> CallAsync(int client, Operation operation, Uri url)
     {

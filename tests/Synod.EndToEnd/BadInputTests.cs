@@ -6,6 +6,7 @@ namespace Synod.EndToEnd;
 
 /// <summary>Bad requests by the thousand against the real thing: never a 500, and not a bit of the state changes.</summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public class BadInputTests(BadInputTests.Bank bank) : IClassFixture<BadInputTests.Bank>
 {
     private const int Seed = 20_261_122;

@@ -6,6 +6,7 @@ using Synod.Cli;
 namespace Synod.EndToEnd;
 
 /// <summary>The commands that a container is started and checked with.</summary>
+[Trait("Lane", "Deadlines")]
 public sealed class ContainerCommandTests : IDisposable
 {
     private readonly Scratch _scratch = new();
@@ -86,7 +87,7 @@ public sealed class ContainerCommandTests : IDisposable
     {
         Assert.Equal(await Tool.TryAsync(ServerProcess.Program("Synod.Silo.dll", [])), await Tool.TryAsync(Silo()));
 
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         var (start, url) = (Silo("--key", Key, "--data", _scratch.Data, "--silo-port", Ports.Free()), $"http://127.0.0.1:{Ports.Free()}");
         (start.Environment["SYNOD_STORE"], start.Environment["SYNOD_ALONE"]) = (azurite.ConnectionString, "true");
         (start.Environment["SYNOD_URLS"], start.Environment["SYNOD_GATEWAY_PORT"]) = (url, Ports.Free());

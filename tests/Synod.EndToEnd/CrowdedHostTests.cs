@@ -29,7 +29,7 @@ public sealed class CrowdedHostTests : IDisposable
             """);
         var version = typeof(PostgresUrl).Assembly.GetName().Version!.ToString(3);
         _scratch.Write("Directory.Build.props", $"<Project><PropertyGroup><Synod>[{version}]</Synod></PropertyGroup></Project>");
-        var hosts = Path.Combine(Checkout.Root, "tests", "Synod.CrowdedHosts");
+        var hosts = Checkout.PathOf("tests/Synod.CrowdedHosts");
         foreach (var file in Directory.EnumerateFiles(hosts, "*", SearchOption.AllDirectories))
         {
             var copy = _scratch[Path.GetRelativePath(hosts, file)];
@@ -58,7 +58,7 @@ public sealed class CrowdedHostTests : IDisposable
     [FactIf(Has.Postgres)]
     public async Task A_silo_on_a_shared_data_source_and_its_client_app_pay()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         var (database, gateway) = (PostgresUrl.Parse(postgres.Url).Settings.ConnectionString, Ports.Free());
         await using var silo = await StartAsync(
             "Silo", "--Database", database, "--SiloPort", Ports.Free(), "--GatewayPort", gateway, "--Data", _scratch["Silo/index"],
@@ -86,7 +86,7 @@ public sealed class CrowdedHostTests : IDisposable
     [FactIf(Has.Postgres)]
     public async Task An_application_in_Synods_host_pays_and_gets_neither_the_imports_libraries_nor_a_prerelease()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         var folder = _scratch["published-Host"];
         await PublishAsync("Host", folder);
         var start = ServerProcess.Program(Path.Combine(folder, "Host.dll"), [

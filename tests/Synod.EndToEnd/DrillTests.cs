@@ -11,7 +11,7 @@ public abstract class DrillTests(ITestOutputHelper output)
 
     private async Task DrillAsync(string options)
     {
-        var program = Path.Combine(Checkout.Root, "tests/Synod.Drill/bin", Checkout.Configuration, "net10.0/Synod.Drill.dll");
+        var program = Checkout.PathOf($"tests/Synod.Drill/bin/{Checkout.Configuration}/net10.0/Synod.Drill.dll");
         await using var drill = ServerProcess.Start(ServerProcess.Program(program, options.Split(' ')), output.WriteLine);
 
         Assert.True(await drill.EndAsync() == 0, string.Join('\n', drill.Lines.Where(line => !line.Contains('|'))));

@@ -15,7 +15,7 @@ public sealed class GrainClientTests(PackedPackages packages) : IClassFixture<Pa
     {
         packages.CopySample("grain-client");
         await packages.RunAsync("dotnet", "build", "grain-client", "-o", "app");
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var first = await StartSiloAsync("first");
         await using var second = await StartSiloAsync("second");
         await using var third = await StartSiloAsync("third");

@@ -9,6 +9,7 @@ namespace Synod.EndToEnd;
 
 /// <summary>The kill test can fail: it detects a server that loses, doubles or invents a transaction.</summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public class HistoryRecorderTests
 {
     private const string AnyProblem = """{"type": "urn:synod:problem:scripted", "title": "Scripted"}""";

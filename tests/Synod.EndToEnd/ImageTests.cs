@@ -51,7 +51,7 @@ public class ImageTests
     {
         using var scratch = new Scratch();
         await Tool.RunAsync("chmod", "+x", scratch.Write("synod", "#!/bin/sh\nprintf %s \"$*\""));
-        var entry = Path.Combine(Checkout.Root, "infra", "entrypoint.sh");
+        var entry = Checkout.PathOf("infra/entrypoint.sh");
         var start = new ProcessStartInfo("bash", [entry, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])
         {
             Environment = { ["PATH"] = scratch.Root, ["SYNOD_URLS"] = "http://0.0.0.0:8080" },
@@ -69,7 +69,7 @@ public class ImageTests
     {
         using var scratch = new Scratch();
         await Tool.RunAsync("chmod", "+x", scratch.Write("synod", "#!/bin/sh\nprintf %s \"$DOTNET_TC_CallCountingDelayMs\""));
-        var start = new ProcessStartInfo("bash", [Path.Combine(Checkout.Root, "infra", "entrypoint.sh"), command])
+        var start = new ProcessStartInfo("bash", [Checkout.PathOf("infra/entrypoint.sh"), command])
         {
             Environment = { ["PATH"] = scratch.Root, ["DOTNET_TC_CallCountingDelayMs"] = given },
         };
@@ -86,7 +86,7 @@ public class ImageTests
         using var scratch = new Scratch();
         const string Program = "#!/bin/sh\nprintf %s \"${0##*/} $*\"";
         await Tool.RunAsync("chmod", "+x", scratch.Write("synod", Program), scratch.Write("application", Program));
-        var entry = Path.Combine(Checkout.Root, "infra", "entrypoint.sh");
+        var entry = Checkout.PathOf("infra/entrypoint.sh");
         var start = new ProcessStartInfo("bash", [entry, .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)])
         {
             Environment = { ["PATH"] = scratch.Root, ["SILO_PROGRAM"] = scratch["application"] },
@@ -99,7 +99,7 @@ public class ImageTests
         [.. settings.GetProperty(name).EnumerateArray().Select(text => text.GetString()!)];
 
     private static Task<string> PublishAsync(string baseImage, string archive) => Tool.RunAsync(
-        "dotnet", "publish", Path.Combine(Checkout.Root, "src", "Synod.Server"), "--no-build", "-c", Checkout.Configuration,
+        "dotnet", "publish", Checkout.PathOf("src/Synod.Server"), "--no-build", "-c", Checkout.Configuration,
         "-t:PublishContainer", "-p:ContainerBaseImage=" + baseImage, "-p:ContainerArchiveOutputPath=" + archive);
 
     private static async Task ExtractAsync(string archive, string folder)

@@ -10,6 +10,7 @@ namespace Synod.EndToEnd;
 /// clients were told must be true, as one order of all of their calls.
 /// </summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public class KillTests(ITestOutputHelper output)
 {
     private const int Clients = 8;
@@ -19,14 +20,15 @@ public class KillTests(ITestOutputHelper output)
     private static readonly string[] Beginnings = ["Data in ", "Recovered "];
 
     [FactIf(Has.Linux)]
-    public Task Responses_stay_true_whenever_the_server_is_killed() => LiveAsync(Random.Shared.Next(), Effort.Of(3, 32), acceptors: 1);
+    public Task Responses_stay_true_whenever_the_server_is_killed() => LiveAsync(Effort.Of(3, 32), acceptors: 1);
 
     [FactIf(Has.Linux)]
     [Trait("Tier", "Long")]
-    public Task Responses_stay_true_with_three_acceptors() => LiveAsync(Random.Shared.Next(), Effort.Of(3, 18), acceptors: 3);
+    public Task Responses_stay_true_with_three_acceptors() => LiveAsync(Effort.Of(3, 18), acceptors: 3);
 
-    private async Task LiveAsync(int seed, int kills, int acceptors)
+    private async Task LiveAsync(int kills, int acceptors)
     {
+        var seed = Effort.Seed;
         using var scratch = new Scratch();
         await using var server = await MortalServer.StartAsync(scratch.Data, "--acceptors", $"{acceptors}");
         var random = new Random(seed + acceptors);
@@ -34,7 +36,7 @@ public class KillTests(ITestOutputHelper output)
         using var over = new CancellationTokenSource();
         var clients = Enumerable.Range(1, Clients)
             .Select(client => CallUntilAsync(client, new Random(random.Next()), server.Now, recorder, workload, over.Token)).ToArray();
-        for (var kill = 0; kill < kills; kill++)
+        while (server.NeedsKill(kills, unanswered: recorder.Calls.Count(call => call.Answer is null)))
         {
             await recorder.MoreAsync(random.Next(MostAnswersInALife));
             await server.KillAsync(random.Next(8) == 0 ? Beginnings[random.Next(Beginnings.Length)] : null);
@@ -51,7 +53,6 @@ public class KillTests(ITestOutputHelper output)
         var result = LedgerHistory.Check(calls);
         output.WriteLine($"Seed {seed}, {acceptors} acceptors: {calls.Count} calls, {unknown} of unknown outcome, {result.Steps} steps.");
         Assert.True(result.IsLinearizable, $"Seed {seed}, {acceptors} acceptors: {result.Text}");
-        Assert.True(unknown > kills / 2, $"Seed {seed}: too few kills met a call under way.");
         AssertBalanced(calls);
         await CliRun.AssertAuditAsync(scratch.Data);
     }

@@ -7,6 +7,7 @@ namespace Synod.EndToEnd;
 
 /// <summary>What happens to a server: it is stopped, doubled, starved of disk, and given the wrong directory.</summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public class OperationTests
 {
     [FactIf(Has.Linux)]

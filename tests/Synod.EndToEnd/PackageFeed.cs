@@ -10,7 +10,7 @@ public sealed class PackageFeed : IAsyncLifetime, IDisposable
     public string Folder => _scratch.Root;
 
     public Task InitializeAsync() => Tool.RunAsync(new ProcessStartInfo(
-        "dotnet", ["pack", Path.Combine(Checkout.Root, "Orleans.sln"), "--no-build", "-c", Checkout.Configuration, "-o", Folder]));
+        "dotnet", ["pack", Checkout.PathOf("Orleans.sln"), "--no-build", "-c", Checkout.Configuration, "-o", Folder]));
 
     public Task DisposeAsync() => Task.CompletedTask;
 

@@ -24,7 +24,7 @@ public sealed class PackedPackages(PackageFeed feed) : IAsyncLifetime, IDisposab
     /// <summary>Copies the sources of a sample into a folder of the same name.</summary>
     public void CopySample(string name)
     {
-        var sample = Path.Combine(Checkout.Root, "samples", name);
+        var sample = Checkout.PathOf($"samples/{name}");
         var files = Directory.EnumerateFiles(sample, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(sample, file));
         foreach (var file in files.Where(file => !file.Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj" or "data")))
         {

@@ -8,6 +8,7 @@ namespace Synod.EndToEnd;
 /// block is a <c>powershell</c> one. Each text in backticks after the word "prints" must appear in the output, in order.
 /// </summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public partial class ReadmeTests
 {
     private const string Readme = "README.md";
@@ -40,11 +41,11 @@ public partial class ReadmeTests
     {
         using var scratch = new Scratch();
         await using var server = await ServerProcess.StartAsync(scratch.Data);
-        var text = string.Concat(pages.Split(' ').Select(page => File.ReadAllText(Path.Combine(Checkout.Root, page))));
+        var text = string.Concat(pages.Split(' ').Select(page => File.ReadAllText(Checkout.PathOf(page))));
         var blocks = Block().Matches(text).Select(block => block.Groups[block.Groups[language].Success ? language : "sh"].Value);
 
         // Unlike a reader, the test uses a free port, builds nothing, and keeps its files out of the checkout.
-        var script = PathInCheckout().Replace(string.Concat(blocks), path => $"'{Checkout.Root}/{path}'")
+        var script = PathInCheckout().Replace(string.Concat(blocks), path => $"'{Checkout.PathOf(path.Value)}'")
             .Replace("http://127.0.0.1:5080", server.Url, StringComparison.Ordinal)
             .Replace("dotnet run ", $"dotnet run --no-build -c {Checkout.Configuration} ", StringComparison.Ordinal)
             .Replace("/bin/Debug/", $"/bin/{Checkout.Configuration}/", StringComparison.Ordinal);

@@ -3,6 +3,7 @@ using Synod.Cli;
 namespace Synod.EndToEnd;
 
 /// <summary>The one test of the quick tier with a server in a process of its own. <see cref="KillTests"/> kills it under load.</summary>
+[Trait("Lane", "Deadlines")]
 public class RestartTests
 {
     private const string Payment = "transfer --debit world --credit till --amount 25 --id t-1";

@@ -29,6 +29,7 @@ internal sealed class TheirSilo(IHost host) : IAsyncDisposable
     public static async Task<TheirSilo> StartAsync(TheirSilo? primary, Action<ISiloBuilder> configure)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo => configure(silo.UseLocalhostClustering(FreePort(), FreePort(), primary?.Details.SiloAddress.Endpoint)));
         var host = builder.Build();
         try
@@ -38,6 +39,7 @@ internal sealed class TheirSilo(IHost host) : IAsyncDisposable
         }
         catch
         {
+            await StopDirectoryAsync(host.Services);
             host.Dispose();
             throw;
         }
@@ -58,6 +60,19 @@ internal sealed class TheirSilo(IHost host) : IAsyncDisposable
     {
         await host.StopAsync();
         host.Dispose();
+    }
+
+    // Orleans cannot stop a silo whose start has failed. Once that is disposed of, a loop of its internal grain directory would keep a
+    // processor busy for the rest of the process.
+    private static async Task StopDirectoryAsync(IServiceProvider services)
+    {
+        if (services.GetRequiredService<ISiloLifecycleSubject>().HighestCompletedStage < ServiceLifecycleStage.RuntimeServices)
+        {
+            return;
+        }
+
+        var type = Type.GetType("Orleans.Runtime.GrainDirectory.LocalGrainDirectory, Orleans.Runtime", throwOnError: true)!;
+        await (Task)type.GetMethod("StopAsync")!.Invoke(services.GetRequiredService(type), null)!;
     }
 
     private static int FreePort() => int.Parse(Ports.Free(), CultureInfo.InvariantCulture);

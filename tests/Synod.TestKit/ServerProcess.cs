@@ -19,6 +19,12 @@ internal sealed partial class ServerProcess : IAsyncDisposable
 {
     public const string Listening = "Listening on ";
 
+    private const string NeedsLane =
+        """A server in a child process keeps its deadlines. Give the test's class [Trait("Lane", "Deadlines")].""";
+
+    // In this lane of .ci/run, tests get only the processor time that the others leave.
+    private static readonly bool IsInPatientLane = Environment.GetEnvironmentVariable("SYNOD_TEST_LANE") == "patient";
+
     private readonly Process _process;
     private readonly StringBuilder _output = new();
     private readonly Action<string>? _read;
@@ -31,6 +37,7 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     private ServerProcess(ProcessStartInfo start, string awaited = Listening, Action<string>? read = null)
     {
         (_awaited, _read) = (awaited, read);
+        _ = MeasureStartAsync(_heard.Task);
         _process = new Process { StartInfo = start, EnableRaisingEvents = true };
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);
@@ -247,6 +254,12 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int SendSignal(int process, int signal);
 
+    private static async Task MeasureStartAsync(Task heard)
+    {
+        using var time = new FixtureTime("A server or silo in a child process");
+        await heard.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     // Runs a command in a shell, after a preparing shell command.
     private static ProcessStartInfo After(string preparation, ProcessStartInfo command)
     {
@@ -292,6 +305,11 @@ internal sealed partial class ServerProcess : IAsyncDisposable
         lock (_output)
         {
             _output.AppendLine(line);
+            if (IsInPatientLane && line.StartsWith(Listening, StringComparison.Ordinal))
+            {
+                _heard.TrySetException(new InvalidOperationException(NeedsLane));
+            }
+
             if (line.StartsWith(_awaited, StringComparison.Ordinal))
             {
                 _heard.TrySetResult(line[_awaited.Length..]);

@@ -19,6 +19,7 @@ internal static class Tool
 
     public static async Task<(int ExitCode, string Output, string Error)> TryAsync(ProcessStartInfo start)
     {
+        using var time = new FixtureTime($"A run of {Path.GetFileName(start.FileName)}");
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
         using var process = Process.Start(start)!;
         using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(10));

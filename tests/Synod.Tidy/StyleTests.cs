@@ -120,14 +120,37 @@ public partial class StyleTests
     }
 
     [Fact]
-    public void Tests_do_not_sleep()
-    {
-        var sleepy = CodeFiles
-            .Where(f => f.StartsWith("tests/", StringComparison.Ordinal))
-            .Where(f => Regex.IsMatch(Repository.Read(f), @"Thread\.Slee[p]|Task\.Dela[y]\("));
+    public void Tests_do_not_sleep() => Assert.Empty(TestFilesWith(@"Thread\.Slee[p]|Task\.Dela[y]\("));
 
-        Assert.Empty(sleepy);
+    // The simulator and the drill print a fresh seed and take it back. Addresses need only differ from those of other processes.
+    [Fact]
+    public void Tests_draw_from_a_seed()
+    {
+        string[] exempt =
+        [
+            "tests/Synod.Drill/Program.cs", "tests/Synod.EndToEnd/Kubernetes/Node.cs", "tests/Synod.SeededBugs/Bugs/AnswerBugs.cs",
+            "tests/Synod.SeededBugs/Bugs/LeadershipBugs.cs", "tests/Synod.Simulation/Program.cs", "tests/Synod.TestKit/Loopback.cs",
+        ];
+
+        Assert.Equal(exempt, TestFilesWith(@"Random\.Share[d]|new Random\(\)"));
     }
+
+    // Checkout.PathOf checks that tests/inputs.txt has the file. These use the top folder for other purposes than to read sources.
+    [Fact]
+    public void Tests_name_the_files_that_they_read()
+    {
+        string[] exempt =
+        [
+            "tests/Synod.Drill/FaultLog.cs", "tests/Synod.EndToEnd/RebuildTests.cs", "tests/Synod.TestKit/Basics/ThisMachine.cs",
+            "tests/Synod.TestKit/CliRun.cs", "tests/Synod.Tidy/Repository.cs",
+        ];
+
+        Assert.Equal(exempt, TestFilesWith(@"Checkout\.Roo[t]"));
+    }
+
+    private static IEnumerable<string> TestFilesWith(string pattern) => CodeFiles
+        .Where(file => file.StartsWith("tests/", StringComparison.Ordinal) && Regex.IsMatch(Repository.Read(file), pattern))
+        .Order(StringComparer.Ordinal);
 
     private static bool MayHoldLongFunction(SyntaxNode node)
     {

@@ -8,7 +8,7 @@ internal sealed partial record ApiOperation(string Id, HttpMethod Method, string
 {
     public static IReadOnlyList<ApiOperation> ReadAll()
     {
-        var document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")))!;
+        var document = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!;
         return
         [
             .. from path in document["paths"]!.AsObject()

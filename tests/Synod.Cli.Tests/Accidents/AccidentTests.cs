@@ -6,6 +6,7 @@ namespace Synod.Cli.Tests.Accidents;
 /// Takes a service through all accidents, in the order and in the variants that a seed chooses. No origin may sign two histories, and no
 /// key may pay whose revocation is in a backup.
 /// </summary>
+[Trait("Lane", "Deadlines")]
 public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
 {
     private readonly Scratch _files = new();
@@ -49,7 +50,7 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
     [MemberData(nameof(Seeds))]
     public async Task Silos_on_PostgreSQL_sign_one_history(int seed)
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await RunAsync(new PostgresSite(_files, postgres), seed);
     }
 

@@ -131,7 +131,7 @@ internal sealed class DirectorySite(Scratch files, int size) : Site(files, size)
 }
 
 /// <summary>Two silos on one database, without <c>--data</c>.</summary>
-internal sealed class PostgresSite(Scratch files, PostgresServer postgres) : Site(files, size: 2)
+internal sealed class PostgresSite(Scratch files, PostgresDatabase postgres) : Site(files, size: 2)
 {
     public override string[] Location => ["--store", $"{postgres.Url}?schema={Schema}"];
 

@@ -63,7 +63,7 @@ public sealed class ReleasedStoreTests : IDisposable
 
     private void Unpack(string name)
     {
-        using var file = File.OpenRead(Path.Combine(Checkout.Root, "tests", "data", "stores", name));
+        using var file = File.OpenRead(Checkout.PathOf($"tests/data/stores/{name}"));
         using var archive = new GZipStream(file, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, _scratch.Root, overwriteFiles: false);
 

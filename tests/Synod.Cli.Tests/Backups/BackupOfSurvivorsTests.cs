@@ -210,7 +210,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task One_lost_table_service_of_three_costs_nothing_and_two_are_no_success()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         using var closed = new ClosedPort();
         await using var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, _directory["key"], acceptors: 3);
         await server.OpenBankAsync();

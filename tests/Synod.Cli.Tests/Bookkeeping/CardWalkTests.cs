@@ -1,4 +1,3 @@
-using System.Globalization;
 using Synod.Client;
 using Synod.Ledger;
 
@@ -18,8 +17,7 @@ public sealed class CardWalkTests : IDisposable
     private readonly Scratch _directory = new();
     private readonly HashSet<string> _outcomes = [];
     private readonly List<SubmitTransaction> _reservations = [];
-    private readonly Random _random =
-        new(int.Parse(Environment.GetEnvironmentVariable("PROPERTY_SEED") ?? "1", CultureInfo.InvariantCulture));
+    private readonly Random _random = new(Effort.Seed);
 
     private CardModel _model = new();
     private int _step;

@@ -8,7 +8,7 @@ namespace Synod.Cli.Tests;
 public sealed partial class CreditGuideTests : IAsyncLifetime
 {
     private static readonly string Page =
-        File.ReadAllText(Path.Combine(Checkout.Root, "docs", "guides", "credits.md")).ReplaceLineEndings("\n");
+        File.ReadAllText(Checkout.PathOf("docs/guides/credits.md")).ReplaceLineEndings("\n");
 
     private ClockedBank _bank = null!;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
@@ -46,8 +45,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
     private readonly List<(SubmitTransaction Transaction, bool IsDone)> _sent = [];
     private readonly Dictionary<TransactionId, string> _retryRefusals = [];
     private readonly SortedDictionary<string, int> _seen = [];
-    private readonly Random _random =
-        new(int.Parse(Environment.GetEnvironmentVariable("PROPERTY_SEED") ?? "1", CultureInfo.InvariantCulture));
+    private readonly Random _random = new(Effort.Seed);
 
     private ShardLayout _layout;
     private ClockedApplication _app = null!;

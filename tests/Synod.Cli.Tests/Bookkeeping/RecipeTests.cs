@@ -11,7 +11,7 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     private const string Transfer = "transfer --id t --debit a --credit b ";
 
     private static readonly Dictionary<string, string> Recipes =
-        File.ReadAllText(Path.Combine(Checkout.Root, "docs", "guides", "recipes.md")).ReplaceLineEndings("\n").Split("\n## ")
+        File.ReadAllText(Checkout.PathOf("docs/guides/recipes.md")).ReplaceLineEndings("\n").Split("\n## ")
             .Where(section => Block().IsMatch(section)).ToDictionary(section => section.Split('\n')[0]);
 
     private readonly Scratch _directory = new();

@@ -40,8 +40,8 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     [Trait("Tier", "Long")]
     public async Task Advice_works_on_tables()
     {
-        await using var azurite = await Azurite.AzuriteServer.StartAsync();
-        await using var empty = await Azurite.AzuriteServer.StartAsync();
+        var azurite = await Azurite.SharedAzurite.NewTablesAsync();
+        var empty = await Azurite.SharedAzurite.NewTablesAsync();
         await FollowAllAsync(azurite.ConnectionString, empty.ConnectionString);
     }
 
@@ -49,7 +49,7 @@ public sealed partial class AdviceTests : IAsyncLifetime, IDisposable
     [Trait("Tier", "Long")]
     public async Task Advice_works_on_PostgreSQL()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await FollowAllAsync(postgres.NewUrl(), postgres.NewUrl());
     }
 

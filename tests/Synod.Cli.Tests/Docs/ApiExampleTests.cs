@@ -15,7 +15,7 @@ public sealed partial class ApiExampleTests
     private const string Key = "synod_the-first-key-of-the-examples";
     private const string Receiver = "http://127.0.0.1:8080";
 
-    private static readonly string Folder = Path.Combine(Checkout.Root, "docs", "reference", "api");
+    private static readonly string Folder = Checkout.PathOf("docs/reference/api");
 
     public static TheoryData<string> Pages => [.. new DirectoryInfo(Folder).GetFiles("*.md").Select(file => file.Name)];
 

@@ -15,7 +15,7 @@ internal sealed class ApiTables
 
     private static readonly string[] QueryHeader = ["Parameter", "Type", "Description"];
 
-    private readonly JsonNode _document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")))!;
+    private readonly JsonNode _document = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!;
     private readonly Dictionary<string, JsonNode> _operations;
 
     public ApiTables() => _operations = _document["paths"]!.AsObject()

@@ -11,7 +11,7 @@ public sealed partial class LimitsPageTests
 {
     private const BindingFlags Any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
 
-    private static readonly string Page = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "reference", "limits.md"));
+    private static readonly string Page = File.ReadAllText(Checkout.PathOf("docs/reference/limits.md"));
 
     [Fact]
     public void Each_figure_is_that_of_the_constant_that_it_names()

@@ -7,7 +7,7 @@ namespace Synod.Cli.Tests;
 public sealed partial class ReferenceTests
 {
     private readonly string[] _pages =
-        Directory.GetFiles(Path.Combine(Checkout.Root, "docs", "reference"), "*.md", SearchOption.AllDirectories);
+        Directory.GetFiles(Checkout.PathOf("docs/reference"), "*.md", SearchOption.AllDirectories);
 
     private readonly ApiTables _api = new();
     private readonly CommandTables _cli = new();

@@ -88,8 +88,11 @@ internal sealed class RunningServer : IAsyncDisposable
         await _server.StopAsync();
     }
 
-    public static async Task<RunningServer> StartAsync(ServerOptions options) =>
-        new(await SynodServer.StartAsync(options, TextWriter.Null, CancellationToken.None), options.Data ?? "");
+    public static async Task<RunningServer> StartAsync(ServerOptions options)
+    {
+        using var time = new FixtureTime("A server in the test's process");
+        return new(await SynodServer.StartAsync(options, TextWriter.Null, CancellationToken.None), options.Data ?? "");
+    }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
 }

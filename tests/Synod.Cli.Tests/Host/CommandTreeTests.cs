@@ -14,7 +14,7 @@ public partial class CommandTreeTests
     public void Every_command_that_a_message_quotes_exists_with_its_options()
     {
         var root = NewRoot();
-        var quoted = Directory.EnumerateFiles(Path.Combine(Checkout.Root, "src"), "*.cs", SearchOption.AllDirectories)
+        var quoted = Directory.EnumerateFiles(Checkout.PathOf("src"), "*.cs", SearchOption.AllDirectories)
             .SelectMany(file => Quoted().Matches(Concatenation().Replace(File.ReadAllText(file), "")))
             .Select(match => match.Groups["line"].Value.Replace("{session.ServerArgument}", " --server URL", StringComparison.Ordinal))
             .Distinct().ToArray();

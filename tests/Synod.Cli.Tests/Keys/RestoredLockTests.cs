@@ -94,7 +94,7 @@ public sealed class RestoredLockTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task Restored_tables_admit_nobody_until_they_have_the_advised_key()
     {
-        await using var azurite = await Azurite.AzuriteServer.StartAsync();
+        var azurite = await Azurite.SharedAzurite.NewTablesAsync();
         await AssertLockedAfterRestoreToAsync(azurite.ConnectionString);
     }
 
@@ -102,7 +102,7 @@ public sealed class RestoredLockTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task A_restored_database_admits_nobody_until_it_has_the_advised_key()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await AssertLockedAfterRestoreToAsync(postgres.NewUrl());
     }
 

@@ -81,7 +81,7 @@ public sealed class MirrorRowsTests : IDisposable
         const string Pending = "select account, balance, debits_pending, credits_pending from balances order by account";
         await WriteAsync([Reserve("r", 100)], [Part("one", 30, isLast: false), Part("two", 20, isLast: false)]);
         Assert.Equal(["ada|50|0|50", "cash|-50|50|0"], await ReadAsync(Pending));
-        var guide = await System.IO.File.ReadAllTextAsync(Path.Combine(Checkout.Root, "docs", "guides", "mirror.md"));
+        var guide = await System.IO.File.ReadAllTextAsync(Checkout.PathOf("docs/guides/mirror.md"));
         var example = guide[guide.IndexOf("-- What remains", StringComparison.Ordinal)..].Split(';')[0];
         Assert.Equal(["r||50"], await ReadAsync(example.Replace("bank.", "", StringComparison.Ordinal)));
 

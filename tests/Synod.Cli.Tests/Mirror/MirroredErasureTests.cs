@@ -100,7 +100,7 @@ public sealed class MirroredErasureTests : IDisposable
     [FactIf(Has.Postgres)]
     public async Task PostgreSQL_loses_it_too()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await using var server = await RunningServer.StartAsync(_directory.Data);
         await server.OpenBankAsync();
         await RunAsync(

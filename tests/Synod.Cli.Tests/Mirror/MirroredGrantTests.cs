@@ -47,7 +47,7 @@ public sealed class MirroredGrantTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_a_new_and_an_older_mirror_have_the_same_grants()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await AssertLifeAsync(postgres.Connection, sql => postgres.ReadAsync("set search_path to bank; " + sql), WithoutGrants);
     }
 
@@ -70,7 +70,7 @@ public sealed class MirroredGrantTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_a_mirror_of_version_1_7_gets_successors_past_a_freeze()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await using var server = await StartAsync(postgres.Connection);
         await postgres.ReadAsync("alter table bank.transactions drop column replaced_by");
 

@@ -9,7 +9,7 @@ namespace Synod.Cli.Tests;
 internal static class MirroredTables
 {
     /// <summary>The rows of a query on a server, each as text between bars.</summary>
-    public static async Task<IReadOnlyList<string>> ReadAsync(this PostgresServer server, string sql)
+    public static async Task<IReadOnlyList<string>> ReadAsync(this PostgresDatabase server, string sql)
     {
         await using var connection = new NpgsqlConnection(server.Connection);
         await connection.OpenAsync();

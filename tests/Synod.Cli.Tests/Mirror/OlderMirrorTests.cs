@@ -83,7 +83,7 @@ public sealed class OlderMirrorTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_it_does_too_and_keeps_the_views_that_others_built_on_it()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await using var server = await StartAsync();
         await RunAsync(server, "mirror", "--once", "--to", postgres.Connection);
         await postgres.ReadAsync("set search_path to bank; " + AsItWas);
@@ -110,7 +110,7 @@ public sealed class OlderMirrorTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_they_do_too()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await AssertOldRowsAsync(postgres.Connection, sql => postgres.ReadAsync("set search_path to bank; " + sql));
     }
 

@@ -393,7 +393,7 @@ public sealed class FollowerTests : IDisposable
 
         File.Move(Path.Combine(_scratch.Data, "signing.key"), _scratch["signing.key"]);
         Directory.Delete(_scratch.Data, recursive: true);
-        var page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "data", "runbooks.md"));
+        var page = await File.ReadAllTextAsync(Checkout.PathOf("docs/operate/runbooks.md"));
         var section = page.Split("### A whole site is gone")[1].Split("\n#")[0];
         var lines = new Queue<string>(section.Split('\n').Where(line => line.StartsWith("synod ", StringComparison.Ordinal)));
 

@@ -35,7 +35,7 @@ public sealed class CosignTests : IDisposable
             var line = Regex.Match(printed.ToString(), @"witness audit\.example (\S+) (\S+)").Groups;
             string[] arguments =
             [
-                "run", Path.Combine(Checkout.Root, "tests/Synod.Cli.Tests/Witnesses/client.go"), service.Url + "/v1/ledgers/bank",
+                "run", Checkout.PathOf("tests/Synod.Cli.Tests/Witnesses/client.go"), service.Url + "/v1/ledgers/bank",
                 Path.Combine(_scratch.Data, "signing.key"), line[1].Value, line[2].Value,
             ];
             var said = await Tool.RunAsync(
@@ -59,7 +59,7 @@ public sealed class CosignTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task In_the_sample_both_receipts_verify_with_the_key_and_one_with_the_policy()
     {
-        var said = await Tool.RunAsync(new ProcessStartInfo("bash", [Path.Combine(Checkout.Root, "samples/witnesses/run.sh")])
+        var said = await Tool.RunAsync(new ProcessStartInfo("bash", [Checkout.PathOf("samples/witnesses/run.sh")])
         {
             Environment = { ["SYNOD"] = Path.Combine(AppContext.BaseDirectory, "synod") },
         });

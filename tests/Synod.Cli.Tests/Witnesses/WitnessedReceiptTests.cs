@@ -87,7 +87,7 @@ public sealed class WitnessedReceiptTests : IAsyncLifetime, IDisposable
     public async Task The_packages_of_Go_verify_the_Ed25519_line_and_the_proof()
     {
         await RunAsync(_server.Url, "receipt get t-1 --witnessed -o " + Proof);
-        string[] arguments = ["run", Path.Combine(Checkout.Root, "tests/Synod.Cli.Tests/Fixtures/receipt.go"), Proof, _logs.Split()[1]];
+        string[] arguments = ["run", Checkout.PathOf("tests/Synod.Cli.Tests/Fixtures/receipt.go"), Proof, _logs.Split()[1]];
 
         var said = await Tool.RunAsync(new ProcessStartInfo("go", arguments)
         {

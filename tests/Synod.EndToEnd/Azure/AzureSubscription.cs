@@ -20,7 +20,7 @@ internal sealed class AzureSubscription : ContainerApps
     public void Clone(string id, string environment)
     {
         Infra = Directory.CreateDirectory(Folder["clone"]).FullName;
-        foreach (var file in Directory.GetFiles(Path.Combine(Checkout.Root, "infra")))
+        foreach (var file in Directory.GetFiles(Checkout.PathOf("infra")))
         {
             File.Copy(file, Path.Combine(Infra, Path.GetFileName(file)), overwrite: true);
         }

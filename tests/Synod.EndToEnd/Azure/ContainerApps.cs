@@ -29,7 +29,7 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
     private bool _isUpgraded;
 
     /// <summary>The folder of the scripts.</summary>
-    public string Infra { get; set; } = infra ?? Path.Combine(Checkout.Root, "infra");
+    public string Infra { get; set; } = infra ?? Checkout.PathOf("infra");
 
     /// <summary>The values of the azd environment.</summary>
     public Dictionary<string, string> Settings { get; } = new()

@@ -7,7 +7,7 @@ namespace Synod.Silo.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class KeptSettingsTests : IDisposable
 {
-    private static readonly string Infra = Path.Combine(Checkout.Root, "infra");
+    private static readonly string Infra = Checkout.PathOf("infra");
 
     private readonly Scratch _scratch = new();
 

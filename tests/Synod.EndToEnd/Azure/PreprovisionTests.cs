@@ -195,7 +195,7 @@ public sealed class PreprovisionTests : IDisposable
             """);
         await Tool.RunAsync("chmod", "+x", az, azd);
 
-        var start = new ProcessStartInfo("sh", [Path.Combine(Checkout.Root, "infra", "preprovision.sh")]);
+        var start = new ProcessStartInfo("sh", [Checkout.PathOf("infra/preprovision.sh")]);
         start.Environment.Clear();
         start.Environment["PATH"] = $"{_scratch.Root}:{Environment.GetEnvironmentVariable("PATH")}";
         foreach (var (name, value) in _variables)

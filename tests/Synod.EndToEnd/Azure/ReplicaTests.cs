@@ -13,7 +13,7 @@ public sealed class ReplicaTests
     public async Task A_replica_serves_until_its_successor_has_read_the_shards()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var proxy = new TablesProxy(azurite.Endpoint);
         var (asked, released) = (new TaskCompletionSource(), new TaskCompletionSource());
         proxy.Hold = target => target.Contains("_slot_bank_", StringComparison.Ordinal) ? HoldAsync() : Task.CompletedTask;
@@ -49,7 +49,7 @@ public sealed class ReplicaTests
     public async Task A_second_replica_waits_for_the_exclusive_index_until_the_first_is_killed()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         var command = ExclusiveCommand(azurite, scratch);
         await using var first = await ServerProcess.StartProgramAsync("Synod.Silo.dll", "Listening on ", command);
         await using var payers = await Payers.StartAsync(first.Url);
@@ -69,7 +69,7 @@ public sealed class ReplicaTests
     public async Task An_IO_error_of_an_exclusive_index_ends_the_process_at_once()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         var program = ServerProcess.Program("Synod.Silo.dll", ExclusiveCommand(azurite, scratch));
 
         // A limit on the size of files makes writes fail. So .NET must not map its code through a file.
@@ -126,14 +126,14 @@ public sealed class ReplicaTests
 
         async Task<SiloProcess> StartAndLoseTablesAsync()
         {
-            await using var azurite = await AzuriteServer.StartAsync();
+            var azurite = await SharedAzurite.NewTablesAsync();
             var started = await SiloProcess.StartAsync(azurite.ConnectionString, scratch["signing.key"], "--data", scratch.Data);
             await BankImport.CreateLedgerAsync(started.Url);
             return started;
         }
     }
 
-    private static string[] ExclusiveCommand(AzuriteServer azurite, Scratch scratch) =>
+    private static string[] ExclusiveCommand(EmulatedAccount azurite, Scratch scratch) =>
     [
         "--store", azurite.ConnectionString, "--key", scratch["signing.key"], "--data", scratch.Data, "--exclusive-index", "--alone",
         "--advertise", "127.0.0.1", "--urls", "http://127.0.0.1:" + Ports.Free(), "--silo-port", Ports.Free(),

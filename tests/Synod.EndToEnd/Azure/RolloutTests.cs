@@ -18,7 +18,7 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
     private static readonly string OldBuild = Environment.GetEnvironmentVariable("ROLL_FROM") ?? ThisBuild;
 
-    private static readonly string ThisInfra = Path.Combine(Checkout.Root, "infra");
+    private static readonly string ThisInfra = Checkout.PathOf("infra");
 
     // The build is in src/Synod.Silo/bin/Release/net10.0.
     private static readonly string OldInfra = OldBuild == ThisBuild ? ThisInfra : Path.GetFullPath("../../../../../../infra", OldBuild);
@@ -26,8 +26,8 @@ public sealed class RolloutTests(ITestOutputHelper log)
     [FactIf(Has.Azurite)]
     public async Task An_upgrade_a_rollback_and_a_second_upgrade_keep_all_payments()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
-        await using var blobs = await AzuriteServer.StartBlobsAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
+        var blobs = await SharedAzurite.NewBlobsAsync();
         await using var apps = new LocalSilos(azurite.ConnectionString);
         (apps.Settings["SYNOD_ROLL_WAIT"], apps.Infra) = ("240", OldInfra);
         await apps.RollAsync(OldBuild);
@@ -54,7 +54,7 @@ public sealed class RolloutTests(ITestOutputHelper log)
     [FactIf(Has.Azurite)]
     public async Task Every_silo_drains_and_a_broken_image_leaves_two_serving()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var apps = new LocalSilos(azurite.ConnectionString);
         apps.Settings["SYNOD_ROLL_WAIT"] = "240";
         await apps.RollAsync(ThisBuild);

@@ -7,7 +7,7 @@ namespace Synod.Silo.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class TemplateTests
 {
-    private static readonly string Infra = Path.Combine(Checkout.Root, "infra");
+    private static readonly string Infra = Checkout.PathOf("infra");
 
     [FactIf(Has.Bicep)]
     public async Task All_templates_compile_without_a_warning()

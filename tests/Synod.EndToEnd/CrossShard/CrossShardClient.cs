@@ -19,6 +19,7 @@ internal sealed class CrossShardClient
     private readonly LedgerCaller _caller;
     private readonly List<Deed> _reserved = [];
     private readonly List<Deed> _reversible = [];
+    private int _abandoned;
 
     /// <summary>A client.</summary>
     /// <param name="name">The beginning of its transactions' ids.</param>
@@ -40,6 +41,9 @@ internal sealed class CrossShardClient
 
     /// <summary>All that it asked for.</summary>
     public List<Deed> Deeds { get; } = [];
+
+    /// <summary>How many new transactions it has given up without knowing their outcome. Any thread may read it.</summary>
+    public int Abandoned => Volatile.Read(ref _abandoned);
 
     /// <summary>How long it waited at most for one transaction across shards, and how often the server was killed meanwhile.</summary>
     public (TimeSpan Time, int Kills) MaxWait { get; private set; }
@@ -118,6 +122,11 @@ internal sealed class CrossShardClient
     {
         Deeds.Add(deed);
         deed.Known = await AskAsync(deed.Command, deed);
+        if (deed.Known == Knowledge.Unknown)
+        {
+            Interlocked.Increment(ref _abandoned);
+        }
+
         return deed;
     }
 

@@ -22,15 +22,15 @@ public class CrossShardKillTests(ITestOutputHelper output)
     // Beginnings of the lines that a server prints while it starts. It is killed at one of them.
     private static readonly string[] Beginnings = ["Data in ", "Recovered "];
 
-    [FactIf(Has.Linux)]
+    [TheoryIf(Has.Linux)]
     [Trait("Tier", "Long")]
-    public async Task Nothing_across_shards_is_lost_doubled_or_left_held_whenever_the_server_is_killed()
+    [InlineData("1")]
+    [InlineData("3")]
+    public async Task Nothing_across_shards_is_lost_doubled_or_left_held_whenever_the_server_is_killed(string acceptors)
     {
-        var seed = Random.Shared.Next();
-        output.WriteLine($"Seed {seed}.");
-        var random = new Random(seed);
+        output.WriteLine($"Seed {Effort.Seed}.");
+        var random = new Random(Effort.Seed);
         using var scratch = new Scratch();
-        var acceptors = random.Next(2) == 0 ? "1" : "3";
         await using var server = await MortalServer.StartAsync(scratch.Data, CrossShardBank.Shards, "--acceptors", acceptors);
         await server.Now.Client.OpenAccountsAsync(MortalServer.Ledger, CrossShardBank.Openings);
         var answers = new AnswerCount();
@@ -38,7 +38,7 @@ public class CrossShardKillTests(ITestOutputHelper output)
             .Select(n => new CrossShardClient($"c{n}", new Random(random.Next()), server, answers, isPatient: n % 2 == 0)).ToArray();
         using var over = new CancellationTokenSource();
         var running = clients.Select(client => client.RunAsync(over.Token)).ToArray();
-        for (var kill = 0; kill < Kills; kill++)
+        while (server.NeedsKill(Kills, unanswered: clients.Sum(client => client.Abandoned)))
         {
             await answers.MoreAsync(random.Next(MostAnswersInALife)).WaitAsync(NoProgress);
             await server.KillAsync(random.Next(8) == 0 ? Beginnings[random.Next(Beginnings.Length)] : null);
@@ -58,14 +58,13 @@ public class CrossShardKillTests(ITestOutputHelper output)
         var reserved = (await watch.NothingIsOnItsWayAsync(limit.Token)).ReservedHolds;
         output.WriteLine($"{reserved} legs reserved after the last kill.");
         var found = (await Task.WhenAll(clients.Select(client => client.SettleAsync()))).Sum();
-        output.WriteLine($"{Kills} kills, {acceptors} acceptors.");
+        output.WriteLine($"{server.Kills} kills, {acceptors} acceptors.");
         output.WriteLine($"{acknowledged.Length} acknowledged, {acknowledged.Count(deed => deed.IsAcross)} of them across shards.");
         output.WriteLine($"{unknown} of unknown outcome, {found} of them found.");
         var (wait, kills) = clients.Max(client => client.MaxWait);
         output.WriteLine($"The longest wait of one across shards: {wait.TotalSeconds:0.0} s, through {kills} kills.");
         var deeds = clients.SelectMany(client => client.Deeds).ToArray();
         Assert.All(deeds, deed => Assert.True(deed.IsSettled, $"{deed.Id}"));
-        Assert.True(unknown > Kills / 2, "Too few kills met a transaction under way.");
 
         await AssertInTheChainsAsync(watch, deeds);
         await AssertTotalsAsync(clients[0], deeds);

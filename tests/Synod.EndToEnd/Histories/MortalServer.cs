@@ -11,6 +11,9 @@ internal sealed class MortalServer : IAsyncDisposable
 {
     public static readonly LedgerName Ledger = LedgerName.Parse("bank");
 
+    // Nearly every kill meets a call. Only clients that have stopped calling reach this limit.
+    private const int MostExtraKills = 30;
+
     // A call is made once: to repeat it is the workload's business, and a call of its own in the history.
     private static readonly SynodClientOptions Once = new() { Retry = new RetryPolicy { MaxAttempts = 1 } };
 
@@ -38,6 +41,16 @@ internal sealed class MortalServer : IAsyncDisposable
         var server = new MortalServer(data, options, await ServerProcess.StartAsync(data, options));
         await server.Now.Client.CreateLedgerAsync(Ledger, shards);
         return server;
+    }
+
+    /// <summary>
+    /// True until it has had the planned kills, and these have left more than half as many calls without an answer. Timing decides whether
+    /// a kill meets a call, so a run that misses too often goes on.
+    /// </summary>
+    public bool NeedsKill(int planned, int unanswered)
+    {
+        Assert.True(Kills < planned + MostExtraKills, $"{Kills} kills have left only {unanswered} calls without an answer.");
+        return Kills < planned || unanswered <= planned / 2;
     }
 
     /// <summary>Kills it and starts it again.</summary>

@@ -7,7 +7,7 @@ namespace Synod.EndToEnd.Kubernetes;
 /// <summary>The objects that Helm makes of the chart, for the release "synod" in the namespace "books".</summary>
 internal sealed record Chart(JsonNode[] Objects)
 {
-    public static string Folder { get; } = Path.Combine(Checkout.Root, "infra", "helm");
+    public static string Folder { get; } = Checkout.PathOf("infra/helm");
 
     /// <summary>The spec of the StatefulSet.</summary>
     public JsonNode Machines => SpecOf("StatefulSet");

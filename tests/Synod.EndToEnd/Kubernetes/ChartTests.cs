@@ -149,7 +149,7 @@ public sealed class ChartTests : IDisposable
     [FactIf(Has.Kubernetes)]
     public async Task Machines_start_together_and_Prometheus_gets_the_alerts()
     {
-        var alerts = Path.Combine(Checkout.Root, "docs", "examples", "alerts.yml");
+        var alerts = Checkout.PathOf("docs/examples/alerts.yml");
         var chart = await Chart.RenderAsync("--set", "prometheus.secret=metrics", "--set-file", "prometheus.rules=" + alerts);
         var names = chart.Objects.Single(one => one.Text("metadata.name") == chart.Machines.Text("serviceName"));
 

@@ -85,7 +85,7 @@ internal sealed partial class Node : IAsyncDisposable
     public ProcessStartInfo Process(Pod pod, JsonNode container, string[]? command = null)
     {
         var image = Images.GetValueOrDefault(container.Text("image")!);
-        var dockerfile = image?.Dockerfile ?? File.ReadAllText(Path.Combine(Checkout.Root, "Dockerfile"));
+        var dockerfile = image?.Dockerfile ?? File.ReadAllText(Checkout.PathOf("Dockerfile"));
         var program = image is null ? SingleFile ?? AppContext.BaseDirectory : Path.Combine(image.Folder, "tools");
         string[] silo = image is null ? [] : [Path.Combine(image.Folder, "silo"), "/app/silo", "ro"];
         var variables = container.Items("env").Where(one => one.Text("valueFrom.configMapKeyRef") is null).ToDictionary(
@@ -95,7 +95,7 @@ internal sealed partial class Node : IAsyncDisposable
         command ??= [.. entry.AsArray().Select(word => $"{word}"), .. container.Words("args")];
         var start = new ProcessStartInfo("ip", [
             "netns", "exec", SpaceOf(pod.Host), "unshare", "--mount", "--uts",
-            "sh", Path.Combine(Checkout.Root, "tests", "Synod.EndToEnd", "Kubernetes", "container.sh"),
+            "sh", Checkout.PathOf("tests/Synod.EndToEnd/Kubernetes/container.sh"),
             _scratch["root"], program, pod.Name, pod.Spec.Text("securityContext.runAsUser")!,
             _scratch["hosts"], "/etc/hosts", "ro", .. silo,
             .. container.Items("volumeMounts").SelectMany(mount => new[]

@@ -18,7 +18,7 @@ public class TablesTests
     public async Task Silos_share_the_tables_and_write_the_rows_of_the_store_whatever_their_service_id_is()
     {
         using var scratch = new Scratch();
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         var builder = new InProcessTestClusterBuilder(1);
         builder.Options.ServiceId = "their_service";
         builder.ConfigureSilo((own, silo) => silo.AddSynodLedger(options =>
@@ -47,8 +47,8 @@ public class TablesTests
     public async Task The_provider_of_one_of_several_accounts_creates_no_table_and_its_start_is_retried()
     {
         using var scratch = new Scratch();
-        await using var home = await AzuriteServer.StartAsync();
-        await using var other = await AzuriteServer.StartAsync();
+        var home = await SharedAzurite.NewTablesAsync();
+        var other = await SharedAzurite.NewTablesAsync();
         var location = new TablesLocation([home.ConnectionString, home.ConnectionString, other.ConnectionString], scratch["signing.key"]);
         await using var store = await TablesSiloStore.OpenAsync(location, new SynodSiloOptions { Data = scratch["index"] }, 0, default);
         await using var services = new ServiceCollection().AddLogging().AddSerializer().BuildServiceProvider();

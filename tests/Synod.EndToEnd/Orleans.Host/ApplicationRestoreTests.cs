@@ -12,6 +12,7 @@ namespace Synod.Silo.Tests;
 
 /// <summary>The procedures of docs/operate/grain-storage.md, with the template's silo.</summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public sealed class ApplicationRestoreTests : IDisposable
 {
     private const string FirstKey = "synod_first";
@@ -31,7 +32,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     {
         var (clientKey, inbox) = await PayAndBackUpAndPayAgainAsync(kind);
 
-        await using var server = await StartAsync(kind);
+        var server = await StartAsync(kind);
         string[] restore = ["restore", Backup, "--store", server.Connection, "--key", SigningKey, "--replace", "--after-loss"];
         Assert.Contains("Name an empty place for it with --grain-storage", (await RunAsync(ExitCode.Usage, restore)).Error);
         await RunAsync(ExitCode.Ok, [.. restore, "--grain-storage", server.Connection]);
@@ -59,8 +60,8 @@ public sealed class ApplicationRestoreTests : IDisposable
     [InlineData(Postgres)]
     public async Task A_lost_grain_storage_stops_silos_and_fails_backups_until_it_is_restored_or_forgotten(string kind)
     {
-        await using var server = await StartAsync(kind);
-        await using var grains = await StartAsync(kind);
+        var server = await StartAsync(kind);
+        var grains = await StartAsync(kind);
         var options = OptionsOf(server, grains);
         string[] backup = [.. BackupOf(server), "--grain-storage", grains.Connection];
         string[] restore = ["grain-storage", "restore", Backup, "--grain-storage", grains.Connection];
@@ -94,7 +95,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     [FactIf(Has.Postgres)]
     public async Task A_backup_that_cannot_save_the_services_own_grain_state_saves_the_ledgers_and_fails()
     {
-        await using var server = await StartAsync(Postgres);
+        var server = await StartAsync(Postgres);
         await UseShopAsync(OptionsOf(server), StartPlanAsync);
         var foreign = server.Connection + "?schema=foreign_grains";
         await using (var place = IGrainStateStore.Of(foreign))
@@ -140,7 +141,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     [InlineData(Postgres)]
     public async Task Only_the_table_that_is_lost_is_restored(string kind)
     {
-        await using var server = await StartAsync(kind);
+        var server = await StartAsync(kind);
         await UseShopAsync(OptionsOf(server), async app =>
         {
             await StartPlanAsync(app);
@@ -172,7 +173,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     [InlineData(true)]
     public async Task A_replacement_without_grain_state_starts_only_on_the_grain_storage_that_has_survived(bool isManifestLost)
     {
-        await using var original = await StartAsync(Postgres);
+        var original = await StartAsync(Postgres);
         await UseShopAsync(OptionsOf(original), StartPlanAsync);
         await RunAsync(ExitCode.Ok, isManifestLost ? BackupOf(original) : [.. BackupOf(original), "--without-grain-storage"]);
         if (isManifestLost)
@@ -180,7 +181,7 @@ public sealed class ApplicationRestoreTests : IDisposable
             File.Delete(Path.Combine(Backup, "manifest"));
         }
 
-        await using var server = await StartAsync(Postgres);
+        var server = await StartAsync(Postgres);
         var restored = await RunAsync(
             ExitCode.Ok, "restore", Backup, "--store", server.Connection, "--key", SigningKey, "--replace", "--after-loss", "--cut");
 
@@ -192,7 +193,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     [FactIf(Has.Postgres)]
     public async Task A_cut_that_leaves_the_grains_ahead_names_the_time_that_avoids_it()
     {
-        await using var server = await StartAsync(Postgres);
+        var server = await StartAsync(Postgres);
         await UseShopAsync(OptionsOf(server), async app =>
         {
             // Each run adds far fewer blocks than the one before, so that it gets a segment of its own.
@@ -274,7 +275,7 @@ public sealed class ApplicationRestoreTests : IDisposable
     // Returns a key and Ada's inbox, as the backup has them. The servers are gone afterwards.
     private async Task<(string Key, string[] Inbox)> PayAndBackUpAndPayAgainAsync(string kind)
     {
-        await using var server = await StartAsync(kind);
+        var server = await StartAsync(kind);
         await using var silo = await HostedSilo.StartShopAsync(OptionsOf(server));
         using var app = await silo.ConnectAsync(FirstKey);
         var key = await app.Services.GetRequiredService<ISynodClient>().CreateKeyAsync(new NewKey("client", ["call", "books/debit:bank"]));

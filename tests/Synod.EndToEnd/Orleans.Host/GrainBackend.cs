@@ -3,16 +3,17 @@ using Synod.Storage.AzureTables;
 
 namespace Synod.Silo.Tests;
 
-/// <summary>A server that can hold a store and a grain storage: Azurite, or PostgreSQL.</summary>
-internal sealed class GrainBackend(AzuriteServer? azurite, PostgresServer? postgres) : IAsyncDisposable
+/// <summary>An account of Azurite, or a database of PostgreSQL, that can hold a store and a grain storage.</summary>
+internal sealed class GrainBackend(EmulatedAccount? azurite, PostgresDatabase? postgres)
 {
     public const string Tables = "tables";
     public const string Postgres = "postgres";
 
     public string Connection => azurite?.ConnectionString ?? postgres!.Url;
 
-    public static async Task<GrainBackend> StartAsync(string kind) =>
-        kind == Tables ? new(await AzuriteServer.StartAsync(), null) : new(null, await PostgresServer.CreateAsync());
+    public static async Task<GrainBackend> StartAsync(string kind) => kind == Tables
+        ? new(await SharedAzurite.NewTablesAsync(), null)
+        : new(null, await SharedPostgresServer.NewDatabaseAsync());
 
     public Task<string> SqlAsync(string sql) => postgres!.SqlAsync(sql);
 
@@ -25,6 +26,4 @@ internal sealed class GrainBackend(AzuriteServer? azurite, PostgresServer? postg
     public Task DropAsync(GrainTable table) => azurite is null
         ? SqlAsync($"drop table synod_grains.{(table == GrainTable.States ? "grain_state" : "grain_reminders")}")
         : TableServices.Connect(Connection).DeleteTableAsync(table == GrainTable.States ? "OrleansGrainState" : "OrleansReminders");
-
-    public ValueTask DisposeAsync() => azurite?.DisposeAsync() ?? postgres!.DisposeAsync();
 }

@@ -351,7 +351,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
 
     private async Task StartAsync(string kind)
     {
-        _server = Own(await GrainBackend.StartAsync(kind));
+        _server = await GrainBackend.StartAsync(kind);
         await OpenAsync(_server.Connection);
     }
 

@@ -29,7 +29,7 @@ internal sealed class HostedSilo : IAsyncDisposable
 
     public static ProcessStartInfo Command(string variant, string[] options)
     {
-        var folder = Path.Combine(Checkout.Root, "tests", "Synod.HostedApp", "bin", Checkout.Configuration, "net10.0");
+        var folder = Checkout.PathOf($"tests/Synod.HostedApp/bin/{Checkout.Configuration}/net10.0");
         var start = ServerProcess.Program(Path.Combine(folder, "Synod.HostedApp.dll"), options);
         start.Environment["VARIANT"] = variant;
         return start;
@@ -43,7 +43,7 @@ internal sealed class HostedSilo : IAsyncDisposable
     }
 
     public static ProcessStartInfo ShopCommand(string[] options) => ServerProcess.Program(
-        Path.Combine(Checkout.Root, "templates", "synod", "Shop.Silo", "bin", Checkout.Configuration, "net10.0", "Shop.Silo.dll"), options);
+        Checkout.PathOf($"templates/synod/Shop.Silo/bin/{Checkout.Configuration}/net10.0/Shop.Silo.dll"), options);
 
     public static Task<HostedSilo> StartShopAsync(string[] options) => StartAsync(ShopCommand, options);
 

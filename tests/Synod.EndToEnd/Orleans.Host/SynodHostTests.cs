@@ -15,6 +15,7 @@ namespace Synod.Silo.Tests;
 
 /// <summary>An application in Synod's own silo. It has a fallback policy, middleware, and a grain class named <c>LedgerGrain</c>.</summary>
 [Trait("Tier", "Thorough")]
+[Trait("Lane", "Deadlines")]
 public sealed class SynodHostTests : IAsyncLifetime, IDisposable
 {
     private const string Announcement = "A silo hosts NotebookGrain";
@@ -23,15 +24,15 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
     private static readonly string[] FirstKey = ["--first-key", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Key)))];
 
     private readonly Scratch _scratch = new();
-    private AzuriteServer _azurite = null!;
+    private EmulatedAccount _azurite = null!;
 
     private string[] Store => ["--store", _azurite.ConnectionString, "--key", _scratch["signing.key"]];
 
     private string[] Stores => [.. Store, "--grain-storage", _azurite.ConnectionString];
 
-    public async Task InitializeAsync() => _azurite = await AzuriteServer.StartAsync();
+    public async Task InitializeAsync() => _azurite = await SharedAzurite.NewTablesAsync();
 
-    public async Task DisposeAsync() => await _azurite.DisposeAsync();
+    public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose() => _scratch.Dispose();
 
@@ -137,7 +138,7 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
     [InlineData(GrainBackend.Postgres)]
     public async Task A_reminder_fires_without_a_caller_although_grains_need_a_key(string kind)
     {
-        await using var grains = await GrainBackend.StartAsync(kind);
+        var grains = await GrainBackend.StartAsync(kind);
         await using var silo = await HostedSilo.StartAsync("", [.. Store, .. FirstKey, "--grain-storage", grains.Connection]);
         using var app = await silo.ConnectAsync(Key);
 
@@ -171,7 +172,7 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
     [Trait("Tier", "Long")]
     public async Task A_second_silo_warms_up_without_the_application_and_takes_over_the_state_of_its_grains()
     {
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         string[] options = [.. Store, "--grain-storage", postgres.Url];
         await using var first = await HostedSilo.StartAsync("", options);
         using var app = await first.ConnectAsync(key: null);

@@ -61,7 +61,7 @@ public sealed class PostgresApplicationTests(PackedPackages packages) : IClassFi
     [InlineData("--store")]
     public async Task A_store_moves_in_outlasts_a_killed_silo_and_grows_and_its_old_receipts_verify(string option)
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var postgres = await PostgresServer.CreateAsync();
         var (url, old) = (postgres.NewUrl(), option == "--data" ? _scratch.Data : azurite.ConnectionString);
         var paid = await FillAsync(option == "--data" ? [] : [option, old]);

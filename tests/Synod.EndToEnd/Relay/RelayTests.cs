@@ -148,7 +148,7 @@ public sealed class RelayTests(ITestOutputHelper output) : IAsyncLifetime, IDisp
     }
 
     private Task<ServerProcess> StartAsync(string kind, string broker) => ServerProcess.StartProgramAsync(
-        Path.Combine(Checkout.Root, "samples", "relay", "bin", Checkout.Configuration, "net10.0", "relay.dll"),
+        Checkout.PathOf($"samples/relay/bin/{Checkout.Configuration}/net10.0/relay.dll"),
         "Relaying ", _server.Addresses.Single(), Bank.Value, CursorFile, kind, broker, Target);
 
     private async Task PayAsync(int life)

@@ -14,6 +14,9 @@ internal sealed record Request(string Method, string Path, string? Body = null)
 
     public (string Name, string Value)[] Headers { get; init; } = [];
 
+    /// <summary>True for a request that is sent blindly to every route. It does not count as a use in <see cref="Coverage"/>.</summary>
+    public bool IsProbe { get; init; }
+
     /// <summary>The names of a form's parts.</summary>
     public IEnumerable<string> FormFields => Regex.Matches(Body ?? "", "; name=\"(.+?)\"").Select(part => part.Groups[1].Value);
 

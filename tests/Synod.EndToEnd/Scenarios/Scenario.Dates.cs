@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Synod.Storage.Contract;
 using static Synod.Scenarios.Bank;
 
@@ -279,7 +280,10 @@ public partial class Scenario
         await bank.PayAsync("my:3", 300, Dated("2025-11-30T23:59:59Z"), "my:sales:b", "my:cash").Is(201);
     }
 
-    private Task AddUpAsync(string by, string format, string zone) => RunAsync(Feature.TimeZones, $"\"timeZone\": \"{zone}\"", async bank =>
+    private Task AddUpAsync(string by, string format, string zone, [CallerMemberName] string name = "") =>
+        RunAsync(Feature.TimeZones, $"\"timeZone\": \"{zone}\"", bank => AddUpAsync(bank, by, format, zone), name);
+
+    private static async Task AddUpAsync(Bank bank, string by, string format, string zone)
     {
         var random = new Random(by.Length);
         var postings = Enumerable.Range(0, 120).Select(i => (
@@ -313,5 +317,5 @@ public partial class Scenario
         }
 
         Assert.Equal(expected, found);
-    });
+    }
 }

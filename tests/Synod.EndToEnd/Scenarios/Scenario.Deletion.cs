@@ -33,7 +33,9 @@ public partial class Scenario
         Assert.DoesNotContain(bank.Name, (await bank.GetAsync("/v1/ledgers").Is(200)).At("ledgers.*.name"));
         Assert.Contains(bank.Name, (await bank.GetAsync("/v1/ledgers?deleted=true").Is(200)).At("ledgers.*.name"));
 
-        // Not on the server of CoverageTests, where this would count as a use of every route.
-        await (setting is FourShards or Machines ? AskEveryRouteAsync(bank) : Task.CompletedTask);
+        if (setting is Server or Machines)
+        {
+            await AskEveryRouteAsync(bank);
+        }
     });
 }

@@ -299,7 +299,7 @@ public partial class Scenario
             foreach (var operation in route.Value.Fields())
             {
                 var body = operation.Value.Find("requestBody") is null ? null : "{}";
-                var answer = await bank.SendAsync(new(operation.Name.ToUpperInvariant(), path, body));
+                var answer = await bank.SendAsync(new(operation.Name.ToUpperInvariant(), path, body) { IsProbe = true });
                 Assert.True(answer.Status < 300 || (answer.Status < 500 && answer.Problem is not null), $"{answer}");
             }
         }

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Synod.Scenarios;
 
@@ -7,23 +8,34 @@ namespace Synod.Scenarios;
 /// of its own.
 /// </summary>
 /// <param name="setting">The setting.</param>
+[TestCaseOrderer("Synod.Scenarios." + nameof(ScenariosFirst), "Synod.EndToEnd")]
 public abstract partial class Scenario(Setting setting)
 {
     private const string Pending = "\"pending\": {}";
 
     private static int Ledgers;
 
-    /// <summary>All scenarios that say what the API does.</summary>
-    internal static IEnumerable<MethodInfo> All => typeof(Scenario).GetMethods()
-        .Where(method => method.IsDefined(typeof(FactAttribute)) && method.Name != nameof(No_route_fails_whatever_it_is_sent));
+    private protected Setting Setting => setting;
 
-    private Task RunAsync(Func<Bank, Task> scenario) => RunAsync(Feature.None, "", scenario);
+    /// <summary>Plays the scenarios that a filter has left out, so that the setting has the traffic of all.</summary>
+    private protected async Task PlayTheRestAsync()
+    {
+        var all = typeof(Scenario).GetMethods().Where(method => method.IsDefined(typeof(FactAttribute)));
+        foreach (var scenario in all.Where(scenario => !setting.Played.Contains(scenario.Name)))
+        {
+            await (Task)scenario.Invoke(this, null)!;
+        }
+    }
 
-    private Task RunAsync(Feature needs, Func<Bank, Task> scenario) => RunAsync(needs, "", scenario);
+    private Task RunAsync(Func<Bank, Task> scenario, [CallerMemberName] string name = "") => RunAsync(Feature.None, "", scenario, name);
+
+    private Task RunAsync(Feature needs, Func<Bank, Task> scenario, [CallerMemberName] string name = "") =>
+        RunAsync(needs, "", scenario, name);
 
     // A setting that lacks the feature must refuse it. That refusal ends the scenario, and the scenario fails without it.
-    private async Task RunAsync(Feature needs, string terms, Func<Bank, Task> scenario)
+    private async Task RunAsync(Feature needs, string terms, Func<Bank, Task> scenario, [CallerMemberName] string name = "")
     {
+        setting.Played.Add(name);
         var refusal = Enum.GetValues<Feature>().Where(one => needs.HasFlag(one))
             .Select(setting.RefusalOf).OfType<string>().SingleOrDefault();
         var bank = new Bank(setting, $"bank-{Interlocked.Increment(ref Ledgers)}", refusal);
@@ -37,7 +49,16 @@ public abstract partial class Scenario(Setting setting)
     }
 }
 
-public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture<Server>;
+public sealed class OnAServer(Server setting) : Scenario(setting), IClassFixture<Server>
+{
+    [Fact]
+    public async Task Scenarios_use_all_that_the_OpenAPI_document_offers()
+    {
+        await PlayTheRestAsync();
+
+        Coverage.AssertRoutesAreUsed(((Server)Setting).Answers, route => !Coverage.NeedsTimeline(route));
+    }
+}
 
 [Trait("Tier", "Thorough")]
 public sealed class OnFourShards(FourShards setting) : Scenario(setting), IClassFixture<FourShards>;
@@ -57,11 +78,29 @@ public sealed class AsleepOnSilosOfTables(SleepingTables setting) : Scenario(set
     public static string? SkipReason => ThisMachine.Lacks(Has.Azurite);
 }
 
-[Trait("Tier", "Long")]
-public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>;
+[Trait("Tier", "Thorough")]
+public sealed class AfterASetback(SetBack setting) : Scenario(setting), IClassFixture<SetBack>
+{
+    [Fact]
+    public async Task Scenarios_use_all_that_the_OpenAPI_document_offers_for_timelines()
+    {
+        await PlayTheRestAsync();
 
-[Trait("Tier", "Long")]
-public sealed class InAnApplication(Application setting) : Scenario(setting), IClassFixture<Application>;
+        Coverage.AssertRoutesAreUsed(((Server)Setting).Answers, Coverage.NeedsTimeline);
+    }
+}
+
+[Trait("Tier", "Thorough")]
+public sealed class InAnApplication(RecordedApplication setting) : Scenario(setting), IClassFixture<RecordedApplication>
+{
+    [Fact]
+    public async Task Scenarios_set_every_property_of_every_command()
+    {
+        await PlayTheRestAsync();
+
+        Coverage.AssertPropertiesAreUsed(((RecordedApplication)Setting).Commands);
+    }
+}
 
 [Trait("Tier", "Long")]
 public sealed class OnAMachineThatDoesNotLead(Machines setting) : Scenario(setting), IClassFixture<Machines>;

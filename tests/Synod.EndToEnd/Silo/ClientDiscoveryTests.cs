@@ -32,7 +32,7 @@ public sealed class ClientDiscoveryTests : IDisposable
     [FactIf(Has.Azurite)]
     public async Task An_app_waits_for_its_silo_and_only_reads_the_table()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         var (store, shop) = (azurite.ConnectionString, LedgerName.Parse("shop"));
         using var reader = App(options => (options.Store, options.ClusterId, options.StartTimeout) = (store, "bank", TimeSpan.MaxValue));
         var start = reader.StartAsync();

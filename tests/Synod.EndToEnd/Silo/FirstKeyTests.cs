@@ -115,7 +115,7 @@ public sealed class FirstKeyTests : IDisposable
 
         const string script = "infra/signing-key.sh";
         Directory.CreateDirectory(Path.Combine(Clone, "infra"));
-        File.Copy(Path.Combine(Checkout.Root, script), Path.Combine(Clone, script), overwrite: true);
+        File.Copy(Checkout.PathOf(script), Path.Combine(Clone, script), overwrite: true);
         var start = new ProcessStartInfo("sh", [script]) { WorkingDirectory = Clone };
         start.Environment["SYNOD_BACKUP_CRON"] = backupCron;
         start.Environment["PATH"] = $"{_scratch["bin"]}:{Environment.GetEnvironmentVariable("PATH")}";

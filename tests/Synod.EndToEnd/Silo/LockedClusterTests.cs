@@ -26,19 +26,18 @@ public sealed class LockedClusterTests : IAsyncLifetime, IDisposable
 {
     private readonly Scratch _scratch = new();
     private readonly X509Certificate2 _certificate = SelfSigned("ledger.example.com");
-    private AzuriteServer _azurite = null!;
+    private EmulatedAccount _azurite = null!;
     private TokenProvider _provider = null!;
 
     public async Task InitializeAsync()
     {
-        (_azurite, _provider) = (await AzuriteServer.StartAsync(), await TokenProvider.StartAsync());
+        (_azurite, _provider) = (await SharedAzurite.NewTablesAsync(), await TokenProvider.StartAsync());
         using var key = _certificate.GetECDsaPrivateKey()!;
         await File.WriteAllTextAsync(_scratch["tls.pem"], _certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
     }
 
     public async Task DisposeAsync()
     {
-        await _azurite.DisposeAsync();
         await _provider.DisposeAsync();
     }
 

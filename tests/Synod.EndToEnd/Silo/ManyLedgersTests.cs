@@ -53,7 +53,7 @@ public sealed partial class ManyLedgersTests(ITestOutputHelper output)
 
     private static async Task<OrderedDictionary<string, TableRequest[]>> MeasureAsync(int tenants)
     {
-        await using var cluster = new TenantCluster(await AzuriteServer.StartAsync());
+        await using var cluster = new TenantCluster(await SharedAzurite.NewTablesAsync());
         var counts = new OrderedDictionary<string, TableRequest[]>();
         await cluster.FillAsync(tenants);
         counts[Start] = await cluster.Counter.CountAsync(cluster.StartAsync);

@@ -20,7 +20,7 @@ internal sealed partial class Runbook : IAsyncDisposable
 
     /// <summary>The headings of a page, each with the command lines under it.</summary>
     public static IEnumerable<(string Heading, string[] Lines)> SectionsOf(string page) =>
-        Section().Matches(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "data", page))).Select(section => (
+        Section().Matches(File.ReadAllText(Checkout.PathOf($"docs/operate/{page}"))).Select(section => (
             section.Groups[1].Value,
             Block().Matches(section.Groups[2].Value).SelectMany(block => block.Groups[1].Value.TrimEnd().Split('\n')).ToArray()));
 

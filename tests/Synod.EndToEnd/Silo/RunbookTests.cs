@@ -125,7 +125,7 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
     [MemberData(nameof(Stores))]
     public async Task A_lost_account_is_replaced_under_two_silos_and_so_is_the_first_one(bool hasKeyLog)
     {
-        var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => TableServer.StartAsync()));
+        var accounts = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => TableServer.StartOwnAsync()));
         var running = accounts.ToList();
         try
         {

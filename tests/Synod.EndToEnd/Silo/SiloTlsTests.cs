@@ -18,15 +18,15 @@ public sealed class SiloTlsTests : IAsyncLifetime, IDisposable
 
     private readonly Scratch _scratch = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private PostgresServer _postgres = null!;
+    private PostgresDatabase _postgres = null!;
 
     public async Task InitializeAsync()
     {
-        _postgres = await PostgresServer.CreateAsync();
+        _postgres = await SharedPostgresServer.NewDatabaseAsync();
         _http.DefaultRequestHeaders.Authorization = new("Bearer", ApiKey);
     }
 
-    public async Task DisposeAsync() => await _postgres.DisposeAsync();
+    public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose()
     {

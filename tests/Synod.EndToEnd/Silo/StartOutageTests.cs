@@ -23,7 +23,7 @@ public sealed class StartOutageTests : IDisposable
     [FactIf(Has.Azurite)]
     public async Task A_silo_joins_although_each_request_fails_at_first_once_it_asks_for_the_list_of_silos()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var proxy = new TablesProxy(azurite.Endpoint);
         proxy.IsBusy = (method, target, body) => (!_tries.IsEmpty || Names(body, "SynodMembers")) && FailsAtFirst(method, target, body);
         var options = new SiloOptions([await proxy.StartAsync(azurite.ConnectionString)], _scratch["signing.key"], "http://127.0.0.1:0")
@@ -49,7 +49,7 @@ public sealed class StartOutageTests : IDisposable
     [FactIf(Has.Azurite)]
     public async Task An_own_silo_starts_and_pays_although_Orleans_cannot_open_the_table_of_the_votes_at_first()
     {
-        await using var azurite = await AzuriteServer.StartAsync();
+        var azurite = await SharedAzurite.NewTablesAsync();
         await using var proxy = new TablesProxy(azurite.Endpoint);
         var connection = await proxy.StartAsync(azurite.ConnectionString);
         var builder = new InProcessTestClusterBuilder(1);

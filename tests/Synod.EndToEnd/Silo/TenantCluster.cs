@@ -24,12 +24,12 @@ internal sealed class TenantCluster : IAsyncDisposable
     private readonly Uri _first;
     private readonly Uri _second;
     private readonly Uri _replica = new("http://127.0.0.1:" + Ports.Free());
-    private readonly AzuriteServer _azurite;
+    private readonly EmulatedAccount _azurite;
     private readonly TablesProxy _proxy;
     private int _tenants;
     private int _payments;
 
-    public TenantCluster(AzuriteServer azurite)
+    public TenantCluster(EmulatedAccount azurite)
     {
         _azurite = azurite;
         _silos = ProcessCluster.OfSilos(_scratch.Root, size: 2);
@@ -132,7 +132,6 @@ internal sealed class TenantCluster : IAsyncDisposable
     {
         await _silos.DisposeAsync();
         await _proxy.DisposeAsync();
-        await _azurite.DisposeAsync();
         _http.Dispose();
         _scratch.Dispose();
     }

@@ -23,8 +23,8 @@ public sealed class IndexBlobsTests : IDisposable
     [Trait("Tier", "Long")]
     public async Task A_server_with_an_empty_disk_opens_the_index_and_erases_rebuilds_and_purges_it()
     {
-        await using var tables = await AzuriteServer.StartAsync();
-        await using var blobs = await AzuriteServer.StartBlobsAsync();
+        var tables = await SharedAzurite.NewTablesAsync();
+        var blobs = await SharedAzurite.NewBlobsAsync();
         await using var proxy = new TablesProxy(blobs.Endpoint);
         var container = new BlobContainerClient(blobs.ConnectionString, "synod-index");
         var options = OptionsOf(tables.ConnectionString, await proxy.StartAsync(blobs.ConnectionString));
@@ -67,7 +67,7 @@ public sealed class IndexBlobsTests : IDisposable
     public async Task A_server_whose_blobs_are_away_takes_payments_and_warns()
     {
         using var closed = new ClosedPort();
-        await using var tables = await AzuriteServer.StartAsync();
+        var tables = await SharedAzurite.NewTablesAsync();
 
         await ServeAsync(OptionsOf(tables.ConnectionString, $"AccountName=dev;AccountKey=ZGV2;BlobEndpoint={closed.Url}/dev"), async http =>
         {

@@ -30,7 +30,7 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
     public async Task New_keys_pay_at_once_and_after_a_kill_each_reminder_charges_once_and_each_inbox_has_its_own_events()
     {
         await BuildAsync();
-        await using var postgres = await PostgresServer.CreateAsync();
+        var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await using var first = await StartSiloAsync(postgres);
         await using var second = await StartSiloAsync(postgres);
         await using var third = await StartSiloAsync(postgres);
@@ -142,7 +142,7 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
         await _app.RunAsync("dotnet nuget update source synod -s \"$PWD/packages\" && dotnet build Shop.Silo -p:NuGetAudit=false -o silo");
     }
 
-    private Task<HostedSilo> StartSiloAsync(PostgresServer postgres) => HostedSilo.StartAsync(
+    private Task<HostedSilo> StartSiloAsync(PostgresDatabase postgres) => HostedSilo.StartAsync(
         options => ServerProcess.Program(_app["silo/Shop.Silo.dll"], options),
         [
             "--store", postgres.Url, "--grain-storage", postgres.Url, "--key", _app["signing.key"],

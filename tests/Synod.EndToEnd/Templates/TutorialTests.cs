@@ -11,7 +11,7 @@ public sealed class TutorialTests(PackageFeed feed) : IDisposable
 {
     private const string Ready = "The console is at ";
 
-    private static readonly string Page = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "guides", "orleans-tutorial.md"));
+    private static readonly string Page = File.ReadAllText(Checkout.PathOf("docs/guides/orleans-tutorial.md"));
     private static readonly string[] Commands = FirstBlock("sh").Split('\n');
 
     private readonly GeneratedApp _app = new(feed);
@@ -26,7 +26,7 @@ public sealed class TutorialTests(PackageFeed feed) : IDisposable
         Assert.Equal([_app["Shop"]], Directory.GetFileSystemEntries(_app.Folder));
 
         await WhileItRunsAsync(Commands[2], (url, password) =>
-            Tool.RunAsync("node", Path.Combine(Checkout.Root, "clients", "console", "tests", "template.js"), url, password));
+            Tool.RunAsync("node", Checkout.PathOf("clients/console/tests/template.js"), url, password));
 
         Assert.Matches("Failed: +0, Passed: +15,", await _app.RunAsync("dotnet test Shop"));
         var runtime = JsonNode.Parse(await File.ReadAllTextAsync(_app["Shop/Shop.Silo/bin/Debug/net10.0/Shop.Silo.runtimeconfig.json"]))!;

@@ -99,6 +99,7 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton<IGatewayAdditions>(this);
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo =>
         {
             addLedger(silo.UseLocalhostClustering(FreePort(), gatewayPort));

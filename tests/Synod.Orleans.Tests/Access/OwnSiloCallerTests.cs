@@ -50,6 +50,7 @@ public sealed class OwnSiloCallerTests : IDisposable
     {
         var environment = choice == "development" ? Environments.Development : Environments.Production;
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { EnvironmentName = environment });
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo =>
         {
             silo.UseLocalhostClustering().AddSynodLedger(ledger => ledger.Data = _scratch.Data).Configure<EndpointOptions>(endpoints =>

@@ -19,7 +19,7 @@ namespace Synod.Orleans.Tests;
 public sealed class WaysInTests : IDisposable
 {
     private static readonly Dictionary<string, string[]> Rules = File
-        .ReadLines(Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "Access", "ways-in.txt"))
+        .ReadLines(Checkout.PathOf("tests/Synod.Orleans.Tests/Access/ways-in.txt"))
         .Where(line => line.Length > 0 && !line.StartsWith('#'))
         .Select(line => line.Split(" -> "))
         .ToDictionary(parts => parts[0], parts => CallersOf(parts[1]));
@@ -101,7 +101,7 @@ public sealed class WaysInTests : IDisposable
     [Fact]
     public async Task No_way_opens_by_the_upgrade_of_a_store_with_keys()
     {
-        await using (var archive = File.OpenRead(Path.Combine(Checkout.Root, "tests", "data", "stores", "format-11.tar.gz")))
+        await using (var archive = File.OpenRead(Checkout.PathOf("tests/data/stores/format-11.tar.gz")))
         {
             await using var files = new GZipStream(archive, CompressionMode.Decompress);
             await TarFile.ExtractToDirectoryAsync(files, _scratch.Root, overwriteFiles: false);

@@ -22,7 +22,7 @@ internal static class Samples
     private const string LikeADate = "2026-01-02T03:04:05.000+01:00";
 
     private static readonly JsonNode Receipts =
-        JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "tests", "Synod.Core.Tests", "Ledger", "golden", "receipts.json")))!;
+        JsonNode.Parse(File.ReadAllText(Checkout.PathOf("tests/Synod.Core.Tests/Ledger/golden/receipts.json")))!;
 
     private static readonly VerifierKey[] Keys = [.. Receipts["keys"]!.AsArray().Select(key => VerifierKey.Parse((string)key!))];
     private static readonly string[] MemberLines = [.. Enumerable.Range(1, 4).Select(MemberLine)];

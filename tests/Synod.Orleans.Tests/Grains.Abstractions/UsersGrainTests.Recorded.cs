@@ -83,7 +83,7 @@ public sealed partial class UsersGrainTests
     }
 
     private static string PathOfRecording(string version) =>
-        Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "golden", $"grain-state-{version}.txt");
+        Checkout.PathOf($"tests/Synod.Orleans.Tests/golden/grain-state-{version}.txt");
 
     private static Dictionary<Type, string> ReadRecording(string version) => File.ReadLines(PathOfRecording(version))
         .Select(line => line.Split(' ', 2)).ToDictionary(line => Type.GetType(line[0], throwOnError: true)!, line => line[1]);

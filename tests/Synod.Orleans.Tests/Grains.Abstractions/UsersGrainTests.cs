@@ -173,7 +173,7 @@ public sealed partial class UsersGrainTests(UsersGrainTests.Hosts hosts) : IClas
     public void A_replaced_key_is_refused_since_its_text_lacks_its_limit()
     {
         var history = File.ReadAllText(
-            Path.Combine(Checkout.Root, "tests", "Synod.Simulation.Tests", "Consortium", "golden", "changed.keys"));
+            Checkout.PathOf("tests/Synod.Simulation.Tests/Consortium/golden/changed.keys"));
         var replaced = TrustedKeys.Parse(history).First(key => key.Replacement is not null);
 
         Assert.Throws<NotSupportedException>(() => Send(replaced));

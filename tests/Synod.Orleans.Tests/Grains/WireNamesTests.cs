@@ -11,7 +11,7 @@ public class WireNamesTests
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly string Golden = Path.Combine(Checkout.Root, "tests", "Synod.Orleans.Tests", "golden", "wire-names.txt");
+    private static readonly string Golden = Checkout.PathOf("tests/Synod.Orleans.Tests/golden/wire-names.txt");
 
     private static readonly string[] Current =
     [

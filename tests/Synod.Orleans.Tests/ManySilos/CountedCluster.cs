@@ -23,6 +23,7 @@ internal sealed class CountedCluster : IAsyncDisposable
         _store = new CountedStore(accounts, (request, rows) => Costs.AddRows(request, rows));
         var builder = new InProcessTestClusterBuilder(silos);
         builder.ConfigureHost(host => host.Logging.SetMinimumLevel(LogLevel.Error).Services.LiftOrleansTimeouts());
+        builder.ConfigureHost(host => host.Services.ShrinkDirectoryCaches());
         builder.ConfigureSilo((_, silo) =>
         {
             AddLedger(silo);

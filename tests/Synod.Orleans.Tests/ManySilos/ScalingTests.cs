@@ -15,13 +15,18 @@ public sealed class ScalingTests(ITestOutputHelper output)
     private const int LedgersPerSilo = 8;
     private const int VotesPerSecond = 20;
 
+    private static readonly short[] Sizes = Effort.IsFull ? [6, 12, 24] : [6, 12];
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task The_calls_and_rows_of_a_silo_grow_by_less_than_a_tenth_with_twice_the_silos(int accounts)
     {
-        Dictionary<string, double>[] sizes =
-            [await CountMinuteAsync(6, accounts), await CountMinuteAsync(12, accounts), await CountMinuteAsync(24, accounts)];
+        var sizes = new List<Dictionary<string, double>>();
+        foreach (var silos in Sizes)
+        {
+            sizes.Add(await CountMinuteAsync(silos, accounts));
+        }
 
         foreach (var (smaller, larger) in sizes.Zip(sizes.Skip(1)))
         {
@@ -47,16 +52,20 @@ public sealed class ScalingTests(ITestOutputHelper output)
     [Fact]
     public async Task With_the_votes_of_each_silo_throttled_twice_the_silos_take_nearly_twice_the_payments()
     {
-        double[] rates = [await PayThrottledAsync(6), await PayThrottledAsync(12), await PayThrottledAsync(24)];
+        var rates = new List<double>();
+        foreach (var silos in Sizes)
+        {
+            rates.Add(await PayThrottledAsync(silos));
+        }
 
-        output.WriteLine($"Payments in a throttled second on 6, 12 and 24 silos: {string.Join(", ", rates)}");
+        output.WriteLine($"Payments in a throttled second on {string.Join(", ", Sizes)} silos: {string.Join(", ", rates)}");
         Assert.All(rates.Zip(rates.Skip(1)), pair => Assert.True(pair.Second >= 1.8 * pair.First));
     }
 
     [Fact]
-    public async Task Fifty_silos_pay_lose_the_leader_of_the_directory_and_pass_the_audit()
+    public async Task Many_silos_pay_lose_the_leader_of_the_directory_and_pass_the_audit()
     {
-        await using var cluster = new CountedCluster(50, accounts: 1);
+        await using var cluster = new CountedCluster((short)Effort.Of(12, 50), accounts: 1);
         await cluster.StartAsync(ledgersPerSilo: 2);
 
         await PayThroughAllAsync("before");

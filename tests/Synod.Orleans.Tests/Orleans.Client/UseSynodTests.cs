@@ -68,7 +68,7 @@ public class UseSynodTests
     public void The_package_brings_no_storage_engine()
     {
         using var assets = JsonDocument.Parse(
-            File.ReadAllText(Path.Combine(Checkout.Root, "src", "Orleans", "Synod.Orleans.Client", "obj", "project.assets.json")));
+            File.ReadAllText(Checkout.PathOf("src/Orleans/Synod.Orleans.Client/obj/project.assets.json")));
         var restored = assets.RootElement.GetProperty("libraries").EnumerateObject().Select(package => package.Name).ToArray();
 
         Assert.Contains(restored, package => package.StartsWith("Azure.Data.Tables/", StringComparison.Ordinal));

@@ -141,6 +141,7 @@ public sealed class EarlyCallTests : IDisposable
     private IHost BuildSilo(HostApplicationBuilder builder)
     {
         builder.Logging.AddProvider(_log);
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo => silo
             .UseLocalhostClustering(FreePort(), FreePort()).AddSynodLedger(ledger => ledger.Data = _scratch.Data).AddSynodClient(Options));
         return builder.Build();

@@ -176,6 +176,7 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         builder.Services.AddAuthorization();
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo => silo
             .UseLocalhostClustering(FreePort(), _gatewayPort)
             .Configure<SiloConnectionOptions>(connections => connections.ConfigureGatewayInboundConnection(ConfigureGateway))

@@ -56,6 +56,7 @@ internal sealed class LoginHost(WebApplication app, int siloPort) : IAsyncDispos
         builder.Services.AddSingleton(options ?? new GatewayOptions()).AddCors().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.AddAuthorization().AddAuthentication();
         (addLogin ?? AddLogin)(builder.Services);
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo => silo
             .UseLocalhostClustering(port, FreePort(), new IPEndPoint(IPAddress.Loopback, first?.SiloPort ?? port))
             .AddSynodLedger(ledger => ledger.Data = data).AddSynodClient());

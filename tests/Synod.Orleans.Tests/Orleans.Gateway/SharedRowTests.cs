@@ -35,7 +35,7 @@ public sealed class SharedRowTests
     [FactIf(Has.Azurite)]
     public async Task With_Orleans_storage_a_subscription_stops_at_a_slash_behind_its_prefix()
     {
-        await using var tables = await AzuriteServer.StartAsync();
+        var tables = await SharedAzurite.NewTablesAsync();
         await using var cluster = await StartAsync(silo => AddOrleansStorage(silo, tables));
 
         await OpenAsync(cluster, "wallets/a_b");
@@ -50,7 +50,7 @@ public sealed class SharedRowTests
     [InlineData(true)]
     public async Task Synods_storage_reads_the_rows_of_Orleans_and_keeps_the_accounts_apart(bool isText)
     {
-        await using var tables = await AzuriteServer.StartAsync();
+        var tables = await SharedAzurite.NewTablesAsync();
         await using (var before = await StartAsync(silo => AddOrleansStorage(silo, tables, isText)))
         {
             var state = new GrainState<HashSet<string>>(["earlier", new string('\u20ac', 40_000)]);
@@ -66,7 +66,7 @@ public sealed class SharedRowTests
         Assert.Equal(1, await cluster.Client.GetGrain<IEventCounter>("wallets/a/b").ReadAsync());
     }
 
-    private static void AddOrleansStorage(ISiloBuilder silo, AzuriteServer tables, bool isText = false) =>
+    private static void AddOrleansStorage(ISiloBuilder silo, EmulatedAccount tables, bool isText = false) =>
         silo.AddAzureTableGrainStorageAsDefault((AzureTableStorageOptions options) =>
         {
             options.TableServiceClient = new TableServiceClient(tables.ConnectionString);

@@ -163,6 +163,7 @@ public sealed class SiloRoutesTests : IDisposable
         var builder = WebApplication.CreateSlimBuilder(["--AllowedHosts=*"]);
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
+        builder.Services.ShrinkDirectoryCaches();
         builder.UseOrleans(silo => configure(
             silo.UseLocalhostClustering(FreePort(), FreePort()).AddSynodLedger(options => options.Data = _scratch.Data)));
         return builder.Build();

@@ -22,6 +22,7 @@ public sealed class ManyTenantsTests(ITestOutputHelper output)
 
     // The silos to which the load balancer sends requests, each with the token that ends those requests.
     private readonly ConcurrentDictionary<InProcessSiloHandle, CancellationTokenSource> _serving = new();
+    private int _calls;
 
     [Fact]
     public async Task Each_tenant_gets_its_own_events_in_order_through_a_kill_and_a_rollout_beside_one_that_fails()
@@ -91,7 +92,7 @@ public sealed class ManyTenantsTests(ITestOutputHelper output)
         while (true)
         {
             var serving = _serving.ToArray();
-            var (silo, requests) = serving[Random.Shared.Next(serving.Length)];
+            var (silo, requests) = serving[Interlocked.Increment(ref _calls) % serving.Length];
             try
             {
                 await call(ClientOf(silo), requests.Token);

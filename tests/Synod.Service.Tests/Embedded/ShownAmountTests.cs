@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Numerics;
 using Synod.Client;
 using Synod.Ledger;
@@ -20,8 +19,7 @@ public sealed class ShownAmountTests : IDisposable
     private static readonly AccountId[] Payees = [Giver, AccountId.Parse("sales"), AccountId.Parse("fees"), AccountId.Parse("tax")];
 
     private readonly SynodTestLedger _ledger = new();
-    private readonly Random _random =
-        new(int.Parse(Environment.GetEnvironmentVariable("PROPERTY_SEED") ?? "1", CultureInfo.InvariantCulture));
+    private readonly Random _random = new(Effort.Seed);
 
     private readonly List<TransactionId> _grants = [];
     private readonly List<TransactionId> _pending = [];

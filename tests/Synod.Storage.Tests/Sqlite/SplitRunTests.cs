@@ -1,4 +1,3 @@
-using Synod.Engine.Ports;
 using Synod.Index;
 using Synod.Storage.Contract;
 using static Synod.Storage.Sqlite.Tests.GrowingIndex;
@@ -104,7 +103,9 @@ public sealed class SplitRunTests : IDisposable
         var files = Directory.GetFiles(_scratch["index"], "*.run").Order().ToArray();
         await using var full = GrowingIndex.Open(_scratch, Options with { MaxFileBytes = 2 * RunPage.Bytes });
         await full.AppendAsync(Sample.Shard, Sample.Empty(20, Payments), default);
-        await Assert.ThrowsAsync<StoreException>(full.WhenIdleAsync);
+
+        // The split may have failed before that append ended. Otherwise this wait throws, and the next append notes the failure.
+        await full.WhenIdleAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         await full.AppendAsync(Sample.Shard, Sample.Empty(21, Payments), default);
 
         Assert.Contains("the disk is full", Assert.Single(full.Warnings), StringComparison.Ordinal);

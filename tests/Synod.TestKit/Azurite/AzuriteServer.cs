@@ -7,7 +7,8 @@ using System.Text;
 namespace Synod.Azurite;
 
 /// <summary>
-/// An emulator of Azure's table or blob service in a process of its own, on a port of its own, with everything in memory.
+/// An emulator of Azure's table or blob service in a process of its own, on a port of its own, with everything in memory. A test that
+/// does not stop it takes an account of <see cref="SharedAzurite"/> instead.
 /// </summary>
 /// <remarks>
 /// It ends when this process does, however that ends: the shell that becomes the emulator leaves behind a watcher, which
@@ -19,8 +20,8 @@ public sealed class AzuriteServer : IAsyncDisposable
     public const string Account = "devstoreaccount1";
     public const string Key = "Eby8vdM02xNOcqFlqUwJPLlmEtlCDXJ1OUzFT50uSRZ6IFsuFq2UVErCz4I6tq/K1SZFPTOtr/KBHBeksoGMGw==";
 
-    private const string Tables = "Table";
-    private const string Blobs = "Blob";
+    internal const string Tables = "Table";
+    internal const string Blobs = "Blob";
 
     // What a shell starts in the background has no standard input of its own, so another descriptor keeps it.
     private const string EndWithStandardInput =
@@ -42,7 +43,7 @@ public sealed class AzuriteServer : IAsyncDisposable
     private readonly StringBuilder _output = new();
     private readonly TaskCompletionSource<bool> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private AzuriteServer(string service, int port)
+    private AzuriteServer(string service, int port, IEnumerable<string> accounts)
     {
         _service = service;
         _folder = Directory.CreateTempSubdirectory("synod-azurite-").FullName;
@@ -61,6 +62,7 @@ public sealed class AzuriteServer : IAsyncDisposable
         var limits = Path.Combine(_folder, "limits.js");
         File.WriteAllText(limits, service == Tables ? MeasureAsAzureDoes : "");
         _process.StartInfo.Environment["NODE_OPTIONS"] = "--require=" + limits;
+        _process.StartInfo.Environment["AZURITE_ACCOUNTS"] = string.Join(';', accounts.Select(account => $"{account}:{Key}"));
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);
         _process.Exited += (_, _) => _started.TrySetResult(false);
@@ -73,8 +75,7 @@ public sealed class AzuriteServer : IAsyncDisposable
     public Uri Endpoint { get; }
 
     /// <summary>What a client connects with.</summary>
-    public string ConnectionString =>
-        $"DefaultEndpointsProtocol=http;AccountName={Account};AccountKey={Key};{_service}Endpoint={Endpoint}";
+    public string ConnectionString => AccountNamed(Account).ConnectionString;
 
     /// <summary>The id of its process.</summary>
     public int ProcessId => _process.Id;
@@ -90,16 +91,18 @@ public sealed class AzuriteServer : IAsyncDisposable
     }
 
     /// <summary>Starts an emulator of tables, and returns when it serves.</summary>
-    public static Task<AzuriteServer> StartAsync() => StartAsync(Tables);
+    public static Task<AzuriteServer> StartAsync() => StartAsync(Tables, [Account]);
 
     /// <summary>Starts an emulator of blobs, and returns when it serves.</summary>
-    public static Task<AzuriteServer> StartBlobsAsync() => StartAsync(Blobs);
+    public static Task<AzuriteServer> StartBlobsAsync() => StartAsync(Blobs, [Account]);
 
-    private static async Task<AzuriteServer> StartAsync(string service)
+    /// <summary>Starts an emulator of <see cref="Tables"/> or <see cref="Blobs"/> with these accounts.</summary>
+    internal static async Task<AzuriteServer> StartAsync(string service, IEnumerable<string> accounts)
     {
+        using var time = new TestKit.FixtureTime("Azurite");
         for (var attempt = 1; ; attempt++)
         {
-            var server = new AzuriteServer(service, FreePort());
+            var server = new AzuriteServer(service, FreePort(), accounts);
             if (await server._started.Task)
             {
                 return server;
@@ -112,6 +115,8 @@ public sealed class AzuriteServer : IAsyncDisposable
             }
         }
     }
+
+    internal EmulatedAccount AccountNamed(string name) => new(_service, name, new Uri(Endpoint, name));
 
     /// <summary>Interrupts it and waits for its end.</summary>
     public async ValueTask DisposeAsync()

@@ -1,34 +1,25 @@
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Npgsql;
 
 namespace Synod.TestKit;
 
 /// <summary>
 /// PostgreSQL in a folder of its own, on a loopback port, with fsync on. The role <c>synod</c> has a password, is no superuser, and owns
-/// the database <c>books</c>, which sorts as English does.
+/// the database <c>books</c>, which sorts as English does. A test that neither stops nor configures it takes a database of
+/// <see cref="SharedPostgresServer"/> instead.
 /// </summary>
-internal sealed class PostgresServer : IAsyncDisposable
+internal sealed class PostgresServer : PostgresDatabase, IAsyncDisposable
 {
-    public const string Password = "open-sesame";
-
-    private const string Admin = "postgres";
     private readonly Scratch _directory;
     private Process? _process;
 
-    private PostgresServer(Scratch directory) => _directory = directory;
+    private PostgresServer(Scratch directory)
+        : base("books") => _directory = directory;
 
     /// <summary>Its port. A stopped copy may take that of its original.</summary>
     public string Port { get; set; } = Ports.Free();
-
-    /// <summary>A value for <c>--store</c>.</summary>
-    public string Url => $"postgres://synod:{Password}@127.0.0.1:{Port}/books";
-
-    /// <summary>The superuser's connection to <c>books</c>.</summary>
-    public string Connection => $"Host={Root};Port={Port};Username={Admin};Database=books;Pooling=false;Timeout=0;Command Timeout=0";
 
     /// <summary>The folder of its socket, which its programs may write to.</summary>
     public string Root => _directory.Root;
@@ -38,11 +29,14 @@ internal sealed class PostgresServer : IAsyncDisposable
     /// <summary>The id of its first process, while it runs.</summary>
     public int ProcessId => _process!.Id;
 
-    /// <summary>Creates a server and starts it.</summary>
-    public static async Task<PostgresServer> CreateAsync()
+    protected override PostgresServer Server => this;
+
+    /// <summary>Creates a server, and starts it with some settings.</summary>
+    public static async Task<PostgresServer> CreateAsync(params string[] settings)
     {
+        using var time = new FixtureTime("PostgreSQL");
         var server = await InitializeAsync();
-        await server.StartAsync();
+        await server.StartAsync(settings);
         await server.RunAsync(
             "psql", "-c", $"create role synod login password '{Password}'", "-c", "create database books owner synod", "postgres");
         return server;
@@ -66,13 +60,6 @@ internal sealed class PostgresServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>The URL of a schema that does not exist yet. A plan of acceptors keeps its password file.</summary>
-    public string NewUrl()
-    {
-        var schema = $"s{Guid.NewGuid():N}";
-        return $"{Url}?passfile={Uri.EscapeDataString(_directory.Write(schema, $"*:*:*:synod:{Password}"))}&schema={schema}";
-    }
-
     /// <summary>Takes a base backup, as a stopped server.</summary>
     public async Task<PostgresServer> CopyAsync(bool asStandby = false)
     {
@@ -84,7 +71,11 @@ internal sealed class PostgresServer : IAsyncDisposable
     /// <summary>Starts it, with settings such as <c>fsync=off</c>. After a crash it first recovers.</summary>
     public async Task StartAsync(params string[] settings)
     {
-        string[] all = ["listen_addresses=127.0.0.1", $"unix_socket_directories={Root}", "shared_buffers=16MB", .. settings];
+        string[] all =
+        [
+            "listen_addresses=127.0.0.1", $"unix_socket_directories={Root}", "shared_buffers=16MB", "log_line_prefix=%m [%p] (%d) ",
+            .. settings,
+        ];
         var process = _process = Launch("postgres", [.. all.Select(setting => "--" + setting)]);
         await Eventually.TrueAsync(async () => process.HasExited || (await Tool.TryAsync(StartOf("pg_isready", []))).ExitCode == 0);
         if (process.HasExited)
@@ -113,15 +104,6 @@ internal sealed class PostgresServer : IAsyncDisposable
     public Task FreezeAsync() => SignalAllAsync("STOP");
 
     public Task ThawAsync() => SignalAllAsync("CONT");
-
-    /// <summary>Runs SQL as the superuser, and returns the first value as text.</summary>
-    public async Task<string> SqlAsync(string sql)
-    {
-        await using var connection = new NpgsqlConnection(Connection);
-        await connection.OpenAsync();
-        await using var command = new NpgsqlCommand(sql, connection);
-        return Convert.ToString(await command.ExecuteScalarAsync(), CultureInfo.InvariantCulture)!;
-    }
 
     /// <summary>Runs one of PostgreSQL's programs on this server, as the superuser.</summary>
     public Task<string> RunAsync(string program, params string[] arguments) => Tool.RunAsync(StartOf(program, arguments));

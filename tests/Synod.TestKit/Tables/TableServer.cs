@@ -28,12 +28,26 @@ internal abstract class TableServer : IAsyncDisposable
     /// <summary>The blobs of a server from <see cref="StartForIndexAsync"/>.</summary>
     public IIndexBlobs Blobs => field ??= Backend.ConnectIndex(ConnectionString);
 
+    /// <summary>Takes an empty account or database on a server that the tests of this process share.</summary>
     public static async Task<TableServer> StartAsync() => IsPostgres
-        ? new TablesOnPostgres(await PostgresServer.CreateAsync())
-        : new TablesOnAzurite(await AzuriteServer.StartAsync());
+        ? new TablesOnPostgres(await SharedPostgresServer.NewDatabaseAsync())
+        : new TablesOnAzurite(await SharedAzurite.NewTablesAsync());
+
+    /// <summary>Starts a server of its own, which stops when the result is disposed of.</summary>
+    public static async Task<TableServer> StartOwnAsync()
+    {
+        if (IsPostgres)
+        {
+            var postgres = await PostgresServer.CreateAsync();
+            return new TablesOnPostgres(postgres, owned: postgres);
+        }
+
+        var azurite = await AzuriteServer.StartAsync();
+        return new TablesOnAzurite(azurite.AccountNamed(AzuriteServer.Account), owned: azurite);
+    }
 
     public static async Task<TableServer> StartForIndexAsync() =>
-        IsPostgres ? await StartAsync() : new TablesOnAzurite(await AzuriteServer.StartBlobsAsync());
+        IsPostgres ? await StartAsync() : new TablesOnAzurite(await SharedAzurite.NewBlobsAsync());
 
     /// <summary>The records of all slots.</summary>
     public abstract Task<byte[][]> ReadVotesAsync();

@@ -6,13 +6,14 @@ using Synod.Storage.Tables;
 namespace Synod.TestKit;
 
 /// <summary>Azurite as a <see cref="TableServer"/>.</summary>
-internal sealed class TablesOnAzurite(AzuriteServer server) : TableServer
+/// <param name="owned">The account's emulator, if it ends with this object.</param>
+internal sealed class TablesOnAzurite(EmulatedAccount account, AzuriteServer? owned = null) : TableServer
 {
     private const string RowKey = "vote";
 
-    public Uri Endpoint => server.Endpoint;
+    public Uri Endpoint => account.Endpoint;
 
-    public override string ConnectionString => server.ConnectionString;
+    public override string ConnectionString => account.ConnectionString;
 
     public override ITableBackend Backend { get; } = new AzureBackend();
 
@@ -50,7 +51,7 @@ internal sealed class TablesOnAzurite(AzuriteServer server) : TableServer
     public override async Task<string> DumpAsync() =>
         string.Concat((await ReadAllAsync()).SelectMany(table => table.Value).SelectMany(row => row).Select(cell => TextOf(cell.Value)));
 
-    public override ValueTask DisposeAsync() => server.DisposeAsync();
+    public override ValueTask DisposeAsync() => owned?.DisposeAsync() ?? default;
 
     private static string PartitionOf(VoteKey key) => $"synod_slot_{key.Chain.Replace('/', '_')}_{key.Acceptor}_{key.Slot:D20}";
 

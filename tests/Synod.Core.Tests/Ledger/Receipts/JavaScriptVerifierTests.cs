@@ -11,7 +11,7 @@ public class JavaScriptVerifierTests
     {
         using var node = Process.Start(new ProcessStartInfo("node", ["--test"])
         {
-            WorkingDirectory = Path.Combine(Checkout.Root, "clients", "verify"),
+            WorkingDirectory = Checkout.PathOf("clients/verify"),
             RedirectStandardOutput = true,
         })!;
         var output = await node.StandardOutput.ReadToEndAsync();

@@ -9,7 +9,7 @@ namespace Synod.Scenarios;
 /// <summary>docs/openapi.json, and the validation of values against its schemas.</summary>
 internal static class ApiDocument
 {
-    public static readonly JsonElement Root = JsonElement.Parse(File.ReadAllBytes(Path.Combine(Checkout.Root, "docs", "openapi.json")));
+    public static readonly JsonElement Root = JsonElement.Parse(File.ReadAllBytes(Checkout.PathOf("docs/openapi.json")));
 
     private static readonly ConcurrentDictionary<string, Lazy<JsonSchema>> Schemas = new();
 

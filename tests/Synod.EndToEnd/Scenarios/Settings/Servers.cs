@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -12,7 +13,10 @@ namespace Synod.Scenarios;
 public class Server : Setting
 {
     /// <summary>True if its store begins a timeline first.</summary>
-    internal bool IsSetBack { get; init; }
+    private protected bool IsSetBack { get; init; }
+
+    /// <summary>All answers so far, for <see cref="Coverage"/>.</summary>
+    internal ConcurrentQueue<Answer> Answers { get; } = [];
 
     public override async Task InitializeAsync()
     {
@@ -25,6 +29,13 @@ public class Server : Setting
         }
 
         Url = await ServeAsync(new ServerOptions(Scratch.Data, AnyPort));
+    }
+
+    internal override async Task<Answer> SendAsync(Request request)
+    {
+        var answer = await base.SendAsync(request);
+        Answers.Enqueue(answer);
+        return answer;
     }
 }
 

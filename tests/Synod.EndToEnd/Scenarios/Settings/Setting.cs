@@ -40,6 +40,9 @@ public abstract class Setting : IAsyncLifetime
     /// <summary>True if a ledger may be asleep at any time, and so missing from the status.</summary>
     internal virtual bool LedgersSleep => false;
 
+    /// <summary>The names of the scenarios that have run in it. They run one at a time.</summary>
+    internal HashSet<string> Played { get; } = [];
+
     private protected Scratch Scratch { get; } = new();
 
     /// <summary>The file of its policy of witnesses, which lists no ledger at first.</summary>

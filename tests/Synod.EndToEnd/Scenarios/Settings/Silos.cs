@@ -115,8 +115,7 @@ public sealed class DistantTables : Silos
 
     public override async Task InitializeAsync()
     {
-        var azurite = await AzuriteServer.StartAsync();
-        AtTheEnd(azurite.DisposeAsync);
+        var azurite = await SharedAzurite.NewTablesAsync();
         Proxy = new TablesProxy(azurite.Endpoint);
         AtTheEnd(Proxy.DisposeAsync);
         await StartAsync(2, [await Proxy.StartAsync(azurite.ConnectionString)], (_, silo) => silo);

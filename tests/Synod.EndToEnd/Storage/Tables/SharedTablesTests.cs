@@ -19,13 +19,13 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("synod-tables-").FullName;
     private readonly List<PemCheckpointSigner> _signers = [];
-    private AzuriteServer? _azurite;
+    private EmulatedAccount? _azurite;
 
     private string Connection => _azurite!.ConnectionString;
 
-    public async Task InitializeAsync() => _azurite = await AzuriteServer.StartAsync();
+    public async Task InitializeAsync() => _azurite = await SharedAzurite.NewTablesAsync();
 
-    public Task DisposeAsync() => _azurite?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose()
     {
@@ -113,7 +113,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
     [Trait("Tier", "Long")]
     public async Task Three_services_hold_an_acceptor_each_and_one_may_be_gone()
     {
-        await using var second = await AzuriteServer.StartAsync();
+        var second = await SharedAzurite.NewTablesAsync();
         var third = await AzuriteServer.StartAsync();
         string[] connections = [Connection, second.ConnectionString, third.ConnectionString];
         var store = await OpenAsync(connections);
@@ -180,9 +180,9 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
     [Trait("Tier", "Long")]
     public async Task A_home_that_was_left_out_is_not_moved_for_another_acceptor()
     {
-        await using var second = await AzuriteServer.StartAsync();
-        await using var third = await AzuriteServer.StartAsync();
-        await using var fresh = await AzuriteServer.StartAsync();
+        var second = await SharedAzurite.NewTablesAsync();
+        var third = await SharedAzurite.NewTablesAsync();
+        var fresh = await SharedAzurite.NewTablesAsync();
         string[] others = [second.ConnectionString, third.ConnectionString];
         await OpenAsync([Connection, .. others]);
 

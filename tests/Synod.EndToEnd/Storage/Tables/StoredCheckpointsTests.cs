@@ -11,15 +11,15 @@ public sealed class StoredCheckpointsTests : IAsyncLifetime
 {
     private static readonly ShardKey Other = new(Sample.Shard.Ledger, Sample.Shard.Number + 1);
 
-    private Azurite.AzuriteServer _azurite = null!;
+    private Azurite.EmulatedAccount _azurite = null!;
 
     private TableServiceClient Service => TableServices.Connect(_azurite.ConnectionString);
 
     private StoredCheckpoints Checkpoints => new(new AzureBackend().Connect(_azurite.ConnectionString));
 
-    public async Task InitializeAsync() => _azurite = await Azurite.AzuriteServer.StartAsync();
+    public async Task InitializeAsync() => _azurite = await Azurite.SharedAzurite.NewTablesAsync();
 
-    public async Task DisposeAsync() => await _azurite.DisposeAsync();
+    public Task DisposeAsync() => Task.CompletedTask;
 
     [FactIf(Has.Azurite)]
     public async Task The_newest_checkpoint_of_each_shard_stays()

@@ -19,6 +19,8 @@ public enum StoreKind
 /// <summary>The data that outlives all silos, and that several clusters may share. An index is each silo's own.</summary>
 internal abstract class ClusterStore : IAsyncDisposable
 {
+    private int _silos;
+
     /// <summary>Votes or promises that went back, as far as the store watches for them.</summary>
     public virtual IEnumerable<string> Violations => [];
 
@@ -29,6 +31,9 @@ internal abstract class ClusterStore : IAsyncDisposable
     public abstract ClusterPorts NewPorts();
 
     public abstract ValueTask DisposeAsync();
+
+    /// <summary>The entropy of a silo that starts. Each silo gets another sequence, since proposers draw their ids from it.</summary>
+    protected SeededEntropy NewEntropy() => new((Effort.Seed * 1_000) + Interlocked.Increment(ref _silos));
 }
 
 /// <summary>Grain storage in memory, with faults.</summary>
@@ -47,8 +52,7 @@ internal sealed class Disks(int acceptors = 3) : ClusterStore
     public override IEnumerable<string> Violations => Votes.SelectMany(votes => votes.Violations);
 
     public override ClusterPorts NewPorts() => new(new HostPorts(
-        StoreAcceptors.Fixed(Votes), new FaultyShardIndex(), Signer, new SeededEntropy(Random.Shared.Next()), new WrongClock(ClockError),
-        "test.example"))
+        StoreAcceptors.Fixed(Votes), new FaultyShardIndex(), Signer, NewEntropy(), new WrongClock(ClockError), "test.example"))
     {
         Store = "test",
         CreateSlotStorage = number => Votes[number - 1],
@@ -86,7 +90,7 @@ internal sealed class MachineDisks(Scratch scratch, NodeStore[] machines) : Clus
     public override ClusterPorts NewPorts()
     {
         var machine = machines[Interlocked.Increment(ref _silos) % machines.Length];
-        var entropy = new SeededEntropy(Random.Shared.Next());
+        var entropy = NewEntropy();
         return new(new HostPorts(machine.Acceptors, new FaultyShardIndex(), machine.Signer, entropy, TimeProvider.System, "test.example"))
         {
             Store = machine.Id,

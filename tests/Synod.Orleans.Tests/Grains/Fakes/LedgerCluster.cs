@@ -37,7 +37,7 @@ internal sealed class LedgerCluster : IAsyncDisposable
         AccessControl? access = null, bool probesFast = false, bool losesNoSilo = false)
     {
         var builder = new InProcessTestClusterBuilder(silos);
-        builder.ConfigureHost(host => host.Logging.SetMinimumLevel(LogLevel.Error));
+        builder.ConfigureHost(host => host.Logging.SetMinimumLevel(LogLevel.Error).Services.ShrinkDirectoryCaches());
         if (losesNoSilo)
         {
             builder.ConfigureHost(host => host.Services.LiftOrleansTimeouts());
@@ -76,6 +76,7 @@ internal sealed class LedgerCluster : IAsyncDisposable
             configure?.Invoke(silo);
         });
         var cluster = builder.Build();
+        using var time = new FixtureTime("A test cluster of grains");
         await cluster.DeployAsync();
         return new LedgerCluster(cluster, disks, Bank);
     }

@@ -9,7 +9,7 @@ public sealed class CommittedDocumentTests
     public async Task The_committed_document_describes_the_routes()
     {
         var generated = await GatewayDocument.GenerateAsync();
-        var file = Path.Combine(Checkout.Root, "docs", "openapi.json");
+        var file = Checkout.PathOf("docs/openapi.json");
         if (Environment.GetEnvironmentVariable("UPDATE_OPENAPI") == "1")
         {
             await File.WriteAllTextAsync(file, generated);
@@ -23,7 +23,7 @@ public sealed class CommittedDocumentTests
     [Fact]
     public void Null_is_a_choice_of_its_own_since_NSwag_skips_choices_that_allow_it()
     {
-        var document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")));
+        var document = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")));
 
         Assert.NotEmpty(Choices(document));
         Assert.Empty(Choices(document).Select(choice => choice!["type"]).OfType<JsonArray>().Select(types => types.GetPath()));

@@ -7,7 +7,7 @@ namespace Synod.Gateway.Tests;
 /// <summary>Each host serves the part of docs/openapi.json that it answers.</summary>
 public sealed class ServedDocumentTests
 {
-    private readonly JsonNode _committed = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")))!;
+    private readonly JsonNode _committed = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!;
 
     [Fact]
     public async Task A_server_serves_the_whole_document()

@@ -6,7 +6,7 @@ namespace Synod.Gateway.Tests;
 /// <summary>docs/reference/api/errors.md, the OpenAPI document and the code say the same.</summary>
 public sealed partial class DocumentTests : IAsyncLifetime
 {
-    private readonly string _errors = File.ReadAllText(Path.Combine(Checkout.Root, "docs", "reference", "api", "errors.md"));
+    private readonly string _errors = File.ReadAllText(Checkout.PathOf("docs/reference/api/errors.md"));
     private JsonElement _document;
 
     public async Task InitializeAsync()

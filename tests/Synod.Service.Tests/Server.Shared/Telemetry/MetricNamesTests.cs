@@ -32,7 +32,7 @@ public sealed partial class MetricNamesTests : IDisposable
     public async Task Alerts_dashboard_and_docs_name_metrics_and_labels_that_there_are()
     {
         var metrics = await ReadMetricsAsync();
-        var docs = Path.Combine(Checkout.Root, "docs");
+        var docs = Checkout.PathOf("docs");
         foreach (var file in new[] { "examples/alerts.yml", "examples/dashboard.json", "operate/monitoring.md" })
         {
             var text = await File.ReadAllTextAsync(Path.Combine(docs, file));
@@ -59,7 +59,7 @@ public sealed partial class MetricNamesTests : IDisposable
     [InlineData("dashboard.json")]
     public async Task Long_polls_do_not_count_as_slow_requests(string file)
     {
-        var lines = await File.ReadAllLinesAsync(Path.Combine(Checkout.Root, "docs", "examples", file));
+        var lines = await File.ReadAllLinesAsync(Checkout.PathOf($"docs/examples/{file}"));
         var queries = Array.FindAll(lines, line => line.Contains("request_duration_seconds_bucket", StringComparison.Ordinal));
 
         Assert.NotEmpty(queries);
@@ -72,7 +72,7 @@ public sealed partial class MetricNamesTests : IDisposable
     [Fact]
     public async Task Each_work_in_the_background_has_a_row_a_gauge_and_an_alert_that_agree()
     {
-        var (metrics, docs) = (await ReadMetricsAsync(), Path.Combine(Checkout.Root, "docs"));
+        var (metrics, docs) = (await ReadMetricsAsync(), Checkout.PathOf("docs"));
         var alerts = (await File.ReadAllTextAsync(Path.Combine(docs, "examples/alerts.yml"))).Split("- alert: ").Skip(1)
             .ToDictionary(rule => rule.Split('\n')[0].Trim(), rule => rule.Split("annotations:")[0]);
         var rows = RowPattern().Matches(await File.ReadAllTextAsync(Path.Combine(docs, "operate/monitoring.md")))

@@ -9,7 +9,7 @@ internal sealed record DocumentedWrite(HttpMethod Method, string Route, IReadOnl
 /// <summary>Reads the writes from docs/openapi.json.</summary>
 internal static class DocumentedWrites
 {
-    private static readonly JsonNode Document = JsonNode.Parse(File.ReadAllText(Path.Combine(Checkout.Root, "docs", "openapi.json")))!;
+    private static readonly JsonNode Document = JsonNode.Parse(File.ReadAllText(Checkout.PathOf("docs/openapi.json")))!;
 
     public static IReadOnlyDictionary<string, DocumentedWrite> ById { get; } = (
         from route in Document["paths"]!.AsObject()

@@ -1,67 +1,48 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
+using Synod.Ledger;
 
 namespace Synod.Scenarios;
 
-/// <summary>A new route, parameter, field or property of a command fails here until a scenario uses it.</summary>
-[Trait("Tier", "Thorough")]
-public sealed class CoverageTests
+/// <summary>A new route, parameter, field or property of a command fails these checks until a scenario uses it.</summary>
+internal static class Coverage
 {
-    [Fact]
-    public async Task Scenarios_use_all_that_the_OpenAPI_document_offers()
-    {
-        RecordedServer[] servers = [new(), new() { IsSetBack = true }];
-        await Task.WhenAll(servers.Select(PlayAllAsync));
+    // A server refuses these: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
+    private static readonly string[] NotOnAServer =
+    [
+        "GET /v1/ledgers/{ledger}/members: answer application/json",
+        "PUT /v1/ledgers/{ledger}/members/next: answer application/json",
+        "DELETE /v1/ledgers/{ledger}/members/next: answer application/json",
+        "GET /.well-known/oauth-protected-resource: answer application/json",
+    ];
 
+    /// <summary>True for a route that only a store with a second timeline serves.</summary>
+    public static bool NeedsTimeline(string route) => route.Contains("/timelines/", StringComparison.Ordinal);
+
+    /// <summary>Asserts that a server's answers use all that the OpenAPI document offers on some routes.</summary>
+    public static void AssertRoutesAreUsed(IEnumerable<Answer> answers, Func<string, bool> selectsRoute)
+    {
+        var operations = ApiDocument.Operations.Where(operation => selectsRoute(operation.Route)).ToArray();
         var unused =
-            from operation in ApiDocument.Operations
-            let used = servers.SelectMany(server => server.Answers)
-                .Where(answer => answer.Status != 400 && operation.Path.IsMatch(answer.Request.Path.Split('?')[0])
-                    && operation.Method == answer.Request.Method)
+            from operation in operations
+            let used = answers
+                .Where(answer => answer is { Status: not 400, Request.IsProbe: false } && operation.Method == answer.Request.Method)
+                .Where(answer => operation.Path.IsMatch(answer.Request.Path.Split('?')[0]))
                 .SelectMany(UsedBy)
             from part in OfferedBy(operation.Json).Except(used)
             select $"{operation.Method} {operation.Route}: {part}";
 
-        // This server refuses these: it is in no consortium, whose scenarios read the members, and it has no provider of tokens.
-        AssertNone(unused.Except([
-            "GET /v1/ledgers/{ledger}/members: answer application/json",
-            "PUT /v1/ledgers/{ledger}/members/next: answer application/json",
-            "DELETE /v1/ledgers/{ledger}/members/next: answer application/json",
-            "GET /.well-known/oauth-protected-resource: answer application/json"]));
+        Assert.NotEmpty(operations);
+        AssertNone(unused.Except(NotOnAServer));
     }
 
-    [Fact]
-    public async Task Scenarios_set_every_property_of_every_command()
-    {
-        var application = new RecordedApplication();
-        await PlayAllAsync(application);
-
-        // A property that has the same value in all commands counts as untested.
-        var unused =
-            from property in CommandPathTests.OfClients
-            let commands = application.Commands.Where(property.DeclaringType!.IsInstanceOfType)
-            where commands.Select(property.GetValue).Distinct().Count() < 2
-            select $"{property.DeclaringType!.Name}.{property.Name}";
-
-        AssertNone(unused);
-    }
+    /// <summary>Asserts that each property that clients set has at least two values among the commands.</summary>
+    public static void AssertPropertiesAreUsed(IEnumerable<Command> commands) => AssertNone(
+        from property in CommandPathTests.OfClients
+        where commands.Where(property.DeclaringType!.IsInstanceOfType).Select(property.GetValue).Distinct().Count() < 2
+        select $"{property.DeclaringType!.Name}.{property.Name}");
 
     private static void AssertNone(IEnumerable<string> unused) =>
         Assert.False(unused.Any(), "No scenario uses:\n" + string.Join('\n', unused));
-
-    private static async Task PlayAllAsync(Setting setting)
-    {
-        await setting.InitializeAsync();
-        try
-        {
-            var scenarios = new Played(setting);
-            await Parallel.ForEachAsync(Scenario.All, async (scenario, _) => await (Task)scenario.Invoke(scenarios, null)!);
-        }
-        finally
-        {
-            await setting.DisposeAsync();
-        }
-    }
 
     private static IEnumerable<string> OfferedBy(JsonElement operation) =>
     [
@@ -101,20 +82,4 @@ public sealed class CoverageTests
     private static IEnumerable<string> FieldsIn(JsonElement value, string above) => value.ValueKind == JsonValueKind.Array
         ? value.EnumerateArray().SelectMany(item => FieldsIn(item, above))
         : value.Fields().SelectMany(field => FieldsIn(field.Value, $"{above}{field.Name}.").Append(above + field.Name));
-
-#pragma warning disable xUnit1000 // Not public, so that xUnit does not run its scenarios a second time.
-    private sealed class Played(Setting setting) : Scenario(setting);
-#pragma warning restore xUnit1000
-
-    private sealed class RecordedServer : Server
-    {
-        public ConcurrentBag<Answer> Answers { get; } = [];
-
-        internal override async Task<Answer> SendAsync(Request request)
-        {
-            var answer = await base.SendAsync(request);
-            Answers.Add(answer);
-            return answer;
-        }
-    }
 }
