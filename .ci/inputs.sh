@@ -2,6 +2,7 @@
 # The keys of the long tier's units. A unit that has passed runs again only when its key changes.
 # A key covers the build output of the unit's project, the paths that tests/inputs.txt declares for it, and these files.
 common_inputs=(.ci .runsettings global.json Directory.Build.props Directory.Build.targets Directory.Packages.props Orleans.sln)
+common_inputs+=(Dockerfile azure.yaml .gitattributes)
 
 # checksum PATH...: of the names and contents of these files and folders. Files that git ignores count only in a path under bin/.
 checksum() {
@@ -14,7 +15,6 @@ checksum() {
 # inputs_of PROJECT CLASS: the paths of the first line that matches, with commas. Without such a line, all that is outside docs/.
 inputs_of() {
   local project classes paths
-  shopt -s extglob
   while read -r project classes paths; do
     if [[ $project == "$1" && $2 == @($classes) ]]; then
       tr -s ' ' , <<<"$paths"

@@ -14,10 +14,10 @@ previous_release=5d3486106961b49451ca7a378aefebc8112d2e93
 declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)
 
 # The parts that any lane may take, those with the longest batches first.
-queued=(packages console processes orleans postgres clients service simulation storage bugs counts)
+queued=(console processes orleans postgres clients service simulation storage bugs counts)
 
 # Those without deadlines, which can live on the processor time that the drills leave.
-patient=(simulation packages orleans storage service)
+patient=(simulation orleans storage service)
 
 read_options() {
   local usage='Usage: .ci/run [--long [--minutes MINUTES] | --soak MINUTES] [--no-build] [PART | CLASS]...'
@@ -168,8 +168,8 @@ run_batch() {
   local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=() lane=("${with_deadlines[@]}") watchdog=10min
   IFS=, read -r -a names <<<"$1"
   case $2 in
-    # These restore packages, so they have the machine's network. They share a lane, in which one batch runs at a time.
-    packages | rebuild | culture) lane=(flock "artifacts/$mode/network.lock") ;;
+    # These restore packages, so they have the machine's network. Only one of them runs at a time.
+    packages | rebuild | culture) lane=() ;;
     simulation | orleans | storage | service | seeds | bugs) lane=("${without_deadlines[@]}") ;;
   esac
   [[ $mode == long && $2 != drills ]] || watchdog=30min
@@ -252,7 +252,7 @@ run_units() {
   trap 'for group in $(jobs -pr); do kill -- "-$group"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
   # Three lanes keep two processors busy. Two of them start after the drills, which leave room for a fourth.
-  run_lane "$beside" &
+  run_lane "$(batches_of packages)" "$beside" &
   run_lane "$(batches_of seeds)" "$beside" "$queue" &
   { run_drills; run_lane "$queue" & run_lane "$queue"; wait; } &
   set +m
