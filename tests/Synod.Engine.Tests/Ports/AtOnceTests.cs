@@ -71,6 +71,9 @@ public class AtOnceTests
             await server.SubmitOneAsync(Open(score, Overdraft.None));
             await server.SubmitOneAsync(Pay($"begin{round}", "world", score, 2));
 
+            // A leg on another shard is committed after the response, so a later one could precede it in the statement.
+            await server.WhenIdleAsync();
+
             // score = score + 10, and score = score * 5.
             var add = Pay($"add{round}", "world", score, 10);
             var multiply = Pay($"multiply{round}", "world", score, 0) with
