@@ -24,14 +24,15 @@ inputs_of() {
   git ls-files -co --exclude-standard | cut -d / -f 1 | sort -u | grep -vx docs | paste -sd ,
 }
 
-# with_keys [SEED]: reads units as PART NAME COMMAND..., and prints them as PART NAME KEY INPUTS COMMAND...
+# with_keys MODE SEED: reads units as PART NAME COMMAND..., and prints them as PART NAME KEY INPUTS COMMAND...
 with_keys() {
   local part name command project class inputs paths common
   local -A sums=()
-  common="$(checksum "${common_inputs[@]}") $(dotnet --list-runtimes) ${ROLL_FROM:-} ${1:-}"
+  common="$(checksum "${common_inputs[@]}") $(dotnet --list-runtimes) ${ROLL_FROM:-} $2"
   while read -r part name command; do
     IFS=- read -r project class _ <<<"$name"
-    inputs=$(inputs_of "$project" "${class##*[.+]}")
+    # The soak also runs tests of other tiers, which declare nothing.
+    if [ "$1" = soak ]; then inputs=.; else inputs=$(inputs_of "$project" "${class##*[.+]}"); fi
     IFS=, read -r -a paths <<<"$inputs"
     [ ! -d "tests/Synod.$project" ] || paths+=("tests/Synod.$project/bin/Debug/net10.0")
     [ -n "${sums[$project,$inputs]:-}" ] || sums[$project,$inputs]=$(checksum "${paths[@]}")

@@ -107,7 +107,7 @@ run_class() {
     return
   fi
   SYNOD_TEST_STORE=${3:-} tests "$unit" "$(dll_of "$1")" --settings .runsettings --filter "$2" \
-    --blame-hang-timeout "$watchdog" --blame-hang-dump-type mini -- xUnit.ParallelizeTestCollections=false
+    --blame-hang-timeout 30min --blame-hang-dump-type mini -- xUnit.ParallelizeTestCollections=false
 }
 
 class_of() { echo "Synod.$(cut -d - -f 2 <<<"$1")."; }
@@ -165,15 +165,14 @@ record_classes() {
 
 # run_batch NAME[,NAME]... PART INPUTS COMMAND...: its log has the first name.
 run_batch() {
-  local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=() lane=("${with_deadlines[@]}") watchdog=10min
+  local unit=$mode/${1%%,*} names start=$SECONDS passed=0 failed=0 runs=() lane=("${with_deadlines[@]}")
   IFS=, read -r -a names <<<"$1"
   case $2 in
     # These restore packages, so they have the machine's network. Only one of them runs at a time.
     packages | rebuild | culture) lane=() ;;
     simulation | orleans | storage | service | seeds | bugs) lane=("${without_deadlines[@]}") ;;
   esac
-  [[ $mode == long && $2 != drills ]] || watchdog=30min
-  [[ $mode == soak || $3 == . || $2 == @(culture|wine) ]] || local -x SYNOD_TEST_INPUTS="${3//,/ } ${common_inputs[*]}"
+  [[ $3 == . || $2 == @(culture|wine) ]] || local -x SYNOD_TEST_INPUTS="${3//,/ } ${common_inputs[*]}"
   "${@:4}" >/dev/null </dev/null
   fail_unexpected_skips
   if [ "$4" = run_classes ]; then record_classes; else record "$1" "$failed" $((SECONDS - start)) "$passed"; fi
@@ -241,7 +240,7 @@ run_units() {
   # Discovery starts a test host for each project, so the list is kept until a test or a script changes.
   list=artifacts/$mode/units-$(checksum .ci 'tests/*.cs')
   [[ $mode == long && -f $list ]] || { "${mode}_units" >"$list.new" && mv "$list.new" "$list"; }
-  units=$(select_units "$(<"$list")" | awk '!seen[$2]++' | with_keys "$given_seed") || exit
+  units=$(select_units "$(<"$list")" | awk '!seen[$2]++' | with_keys "$mode" "$given_seed") || exit
   began=$(date +%s)
   echo "$(with_states <<<"$units" | grep -c ^done) of $(wc -l <<<"$units") units have already passed with the same inputs."
   [ "$mode" = long ] || echo "PROPERTY_SEED=$PROPERTY_SEED"

@@ -34,6 +34,16 @@ public sealed class AzuriteServer : IAsyncDisposable
         require(require("path").join(main, "../utils/constants")).ENTITY_SIZE_MAX = 2 << 20;
         """;
 
+    // Azurite finds an entity through the index of its RowKey. All votes have the same one, so each request would scan the table.
+    // The first key of a query selects the index.
+    private const string FindByPartition = """
+        const { prototype } = require(require.resolve("lokijs", { paths: [main] })).Collection;
+        const findOne = prototype.findOne;
+        prototype.findOne = function (query) {
+          return findOne.call(this, query?.PartitionKey === undefined ? query : { PartitionKey: query.PartitionKey, ...query });
+        };
+        """;
+
     // Another process may take the port between its choice and its use.
     private const int Tries = 5;
 
@@ -59,9 +69,9 @@ public sealed class AzuriteServer : IAsyncDisposable
             },
             EnableRaisingEvents = true,
         };
-        var limits = Path.Combine(_folder, "limits.js");
-        File.WriteAllText(limits, service == Tables ? MeasureAsAzureDoes : "");
-        _process.StartInfo.Environment["NODE_OPTIONS"] = "--require=" + limits;
+        var patches = Path.Combine(_folder, "patches.js");
+        File.WriteAllText(patches, service == Tables ? MeasureAsAzureDoes + FindByPartition : "");
+        _process.StartInfo.Environment["NODE_OPTIONS"] = "--require=" + patches;
         _process.StartInfo.Environment["AZURITE_ACCOUNTS"] = string.Join(';', accounts.Select(account => $"{account}:{Key}"));
         _process.OutputDataReceived += (_, line) => Hear(line.Data);
         _process.ErrorDataReceived += (_, line) => Hear(line.Data);
