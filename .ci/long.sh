@@ -13,8 +13,8 @@ previous_release=5d3486106961b49451ca7a378aefebc8112d2e93
 # Classes run in batches, since each test host spends many seconds on its start and on compiling. These are their sizes.
 declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)
 
-# The parts that any lane may take, those with the longest batches first.
-queued=(console processes orleans postgres clients service simulation storage bugs counts)
+# The parts that run after the drills, those with the longest batches first.
+queued=(console processes postgres clients bugs counts)
 
 # Those without deadlines, which can live on the processor time that the drills leave.
 patient=(simulation orleans storage service)
@@ -250,10 +250,16 @@ run_units() {
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
   trap 'for group in $(jobs -pr); do kill -- "-$group"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
-  # Three lanes keep two processors busy. Two of them start after the drills, which leave room for a fourth.
-  run_lane "$(batches_of packages)" "$beside" &
-  run_lane "$(batches_of seeds)" "$beside" "$queue" &
-  { run_drills; run_lane "$queue" & run_lane "$queue"; wait; } &
+  # Two lanes take the units without deadlines, at a low priority. Three more start after the drills, which would starve them.
+  run_lane "$beside" &
+  run_lane "$(batches_of seeds)" "$beside" &
+  {
+    run_drills
+    run_lane "$(batches_of packages)" "$queue" &
+    run_lane "$queue" &
+    run_lane "$queue"
+    wait
+  } &
   set +m
   wait
   trap - INT TERM HUP

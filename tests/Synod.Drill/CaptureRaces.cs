@@ -16,8 +16,8 @@ internal sealed class CaptureRaces(FaultyCluster cluster, int shards) : IDisposa
     private readonly AccountId _shop = Enumerable.Range(0, 100).Select(number => AccountId.Parse($"shop-{number}"))
         .First(id => shards == 1 || Placement.ShardOf(id, shards) != Placement.ShardOf(Customer, shards));
 
-    private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(4));
-    private readonly Random _random = new(cluster.Seed + shards);
+    private readonly PeriodicTimer _pace = new(cluster.Plan.RacePause);
+    private readonly Random _random = new(cluster.Plan.Seed + shards);
     private Task _racing = Task.CompletedTask;
     private int _orders;
     private int _refusedRaises;

@@ -8,8 +8,8 @@ internal sealed class CardRaces(FaultyCluster cluster) : IDisposable
 {
     private static readonly LedgerName Cards = LedgerName.Parse("cards");
 
-    private readonly PeriodicTimer _pace = new(TimeSpan.FromSeconds(4));
-    private readonly Random _random = new(cluster.Seed);
+    private readonly PeriodicTimer _pace = new(cluster.Plan.RacePause);
+    private readonly Random _random = new(cluster.Plan.Seed);
     private Task _racing = Task.CompletedTask;
     private int _ids;
     private int _raises;

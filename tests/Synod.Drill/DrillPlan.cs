@@ -16,10 +16,10 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
         "Kill:1+Clock:2,Blackout,Freeze:3/25,Isolate:2,Slow:1+OneWay:1,FullDisk:3,VotePort:2,SiloPort:1,Restart:3,Link:2,Lose:1";
 
     // The hang outlasts the minute after which a silo that cannot read the keys refuses them all. After 90 s without the store, a silo
-    // no longer hears of deaths and joins.
+    // no longer hears of deaths and joins. A storage server is lost early, while its replacement has few blocks to copy.
     private const string SilosTour =
-        "Kill:1+StoreDown:1/20,Blackout,Isolate:2,Freeze:3+StoreHang:1/65,Slow:1+OneWay:1,VotePort:2+Clock:3,FullDisk:3+StoreCut:2,"
-        + "SiloPort:1,Restart:2,Link:3,StoreStall/10,VotePort:1+Replace:2/120,Lose:2+StoreLost:1";
+        "Kill:1+StoreDown:1/20,Blackout,Isolate:2,Freeze:3+StoreHang:1/65,Lose:2+StoreLost:1,Slow:1+OneWay:1,VotePort:2+Clock:3,"
+        + "FullDisk:3+StoreCut:2,SiloPort:1,Restart:2,Link:3,StoreStall/10,VotePort:1+Replace:2/120";
 
     /// <summary>Another clone, whose build only machine 1 runs.</summary>
     public string? Beside { get; init; }
@@ -34,6 +34,11 @@ internal sealed record DrillPlan(StoreKind Store, int Size, int Accounts, string
 
     /// <summary>The machines whose clocks can be set. Only they load libfaketime, which slows a process down.</summary>
     public int[] WrongClocks { get; init; } = [];
+
+    /// <summary>
+    /// The time between two races of a kind. Azurite gets fewer: they would overload two processors, and each strike would take minutes.
+    /// </summary>
+    public TimeSpan RacePause => TimeSpan.FromSeconds(Store == StoreKind.Azurite ? 12 : 4);
 
     public bool IsNodes => Store == StoreKind.Nodes;
 

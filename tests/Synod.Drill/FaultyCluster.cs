@@ -45,7 +45,7 @@ internal sealed partial class FaultyCluster : IAsyncDisposable
         ];
     }
 
-    public int Seed => _plan.Seed;
+    public DrillPlan Plan => _plan;
 
     /// <summary>The administrator's key.</summary>
     public string ApiKey { get; } = "synod_" + RandomNumberGenerator.GetHexString(64, lowercase: true);
