@@ -232,7 +232,7 @@ select_units() {
 }
 
 run_units() {
-  local group list queue beside states given_seed=${PROPERTY_SEED:-}
+  local group second list queue beside states given_seed=${PROPERTY_SEED:-}
   export SYNOD_LONG_TESTS=1
   [ "$mode" = long ] || export SYNOD_SOAK_TESTS=1 PROPERTY_SEED=${given_seed:-$RANDOM}
   mkdir -p "artifacts/$mode"
@@ -250,13 +250,16 @@ run_units() {
   # With job control each lane has a process group, and its programs do not inherit an ignored SIGINT.
   trap 'for group in $(jobs -pr); do kill -- "-$group"; done; echo "Interrupted. The same command resumes."; exit 130' INT TERM HUP
   set -m
-  # Two lanes take the units without deadlines, at a low priority. Three more start after the drills, which would starve them.
+  # Two lanes take the units without deadlines, at a low priority. Two more start after the drills, which would starve them.
+  # The second lane joins those when it has no more work.
   run_lane "$beside" &
-  run_lane "$(batches_of seeds)" "$beside" &
   {
+    run_lane "$(batches_of seeds)" "$beside" &
+    second=$!
     run_drills
     run_lane "$(batches_of packages)" "$queue" &
     run_lane "$queue" &
+    wait "$second"
     run_lane "$queue"
     wait
   } &
