@@ -171,7 +171,7 @@ public class OperationTests
 
         var manifest = await File.ReadAllTextAsync(Path.Combine(one, "synod.json"));
         await File.WriteAllTextAsync(
-            Path.Combine(one, "synod.json"), manifest.Replace("\"format\": 12", "\"format\": 99", StringComparison.Ordinal));
+            Path.Combine(one, "synod.json"), manifest.Replace("\"format\": 13", "\"format\": 99", StringComparison.Ordinal));
         await AssertRefusedAsync(one, "format");
         await File.WriteAllTextAsync(Path.Combine(one, "synod.json"), manifest);
 

@@ -18,21 +18,23 @@ public sealed class MaxFormatTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [Fact]
-    public async Task A_store_keeps_format_11_without_the_limit_until_it_is_raised()
+    [Theory]
+    [InlineData(11)]
+    [InlineData(12)]
+    public async Task A_store_keeps_its_format_without_the_limit_until_it_is_raised(int limit)
     {
-        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = 11 }))
+        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = limit }))
         {
             await limited.OpenBankAsync();
             var refused = await limited.RunAsync("store raise-format");
             Assert.Equal(ExitCode.Refused, refused.Code);
-            Assert.Matches(@"format\s+12,\s+and\s+--max-format\s+11", refused.Error);
+            Assert.Matches($@"format\s+{StoreFormats.Newest},\s+and\s+--max-format\s+{limit}", refused.Error);
         }
 
         await using var server = await RunningServer.StartAsync(Options);
-        Assert.Equal(11, await FormatAsync(server.Url));
+        Assert.Equal(limit, await FormatAsync(server.Url));
         await RunAsync(server.Url, "store raise-format");
-        Assert.Equal(12, await FormatAsync(server.Url));
+        Assert.Equal(StoreFormats.Newest, await FormatAsync(server.Url));
     }
 
     [Fact]
@@ -68,7 +70,8 @@ public sealed class MaxFormatTests : IDisposable
     }
 
     [Theory]
-    [InlineData(null, 12)]
+    [InlineData(null, StoreFormats.Newest)]
+    [InlineData(12, 12)]
     [InlineData(11, 11)]
     public async Task A_new_replica_and_a_restored_store_get_the_newest_format_that_their_limit_allows(int? limit, int format)
     {

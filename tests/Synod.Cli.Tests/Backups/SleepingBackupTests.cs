@@ -71,7 +71,7 @@ public sealed class SleepingBackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", 12)]
+    [InlineData("", StoreFormats.Newest)]
     [InlineData(" --max-format 11", 11)]
     public async Task A_restore_writes_heads_and_timers_in_the_newest_format_that_its_limit_allows(string limit, int format)
     {

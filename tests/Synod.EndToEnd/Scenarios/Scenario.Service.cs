@@ -33,8 +33,8 @@ public partial class Scenario
     public Task The_format_is_raised_on_request() => RunAsync(Feature.Status, async bank =>
     {
         await bank.PostAsync("/v1/format/raise?to=11").IsMalformed("query");
-        await bank.PostAsync("/v1/format/raise").Is(200, "format=12");
-        await bank.PostAsync("/v1/format/raise").Is(200, "format=12");
+        await bank.PostAsync("/v1/format/raise").Is(200, "format=13");
+        await bank.PostAsync("/v1/format/raise").Is(200, "format=13");
     });
 
     [ContractFact]

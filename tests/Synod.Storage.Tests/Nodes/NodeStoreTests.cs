@@ -55,7 +55,7 @@ public sealed class NodeStoreTests
         await trio.StopAsync(1, 2, 3);
         foreach (var file in Enumerable.Range(1, 3).Select(number => trio.PathOf($"{number}/synod.json")))
         {
-            File.WriteAllText(file, File.ReadAllText(file).Replace("\"format\": 12", "\"format\": 3", StringComparison.Ordinal));
+            File.WriteAllText(file, File.ReadAllText(file).Replace("\"format\": 13", "\"format\": 3", StringComparison.Ordinal));
         }
 
         await trio.StartAsync(1, 2);

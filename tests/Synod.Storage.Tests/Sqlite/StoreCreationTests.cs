@@ -137,7 +137,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     }
 
     [Theory]
-    [InlineData("{\"format\": 13, \"shape\": \"unknown\"}", "has format 13; this program reads formats 1 to 12")]
+    [InlineData("{\"format\": 14, \"shape\": \"unknown\"}", "has format 14; this program reads formats 1 to 13")]
     [InlineData("{\"format\": 1}", "is unreadable")]
     [InlineData("{\"format\": \"one\"}", "is unreadable")]
     [InlineData("[]", "is unreadable")]
@@ -158,6 +158,7 @@ public sealed class StoreCreationTests : StoreDirectoryTest
     [Theory]
     [InlineData(null, StoreFormats.Newest)]
     [InlineData(11, 11)]
+    [InlineData(12, 12)]
     [InlineData(99, StoreFormats.Newest)]
     public async Task A_new_store_has_the_newest_format_that_its_limit_allows_and_keeps_it(int? limit, int format)
     {

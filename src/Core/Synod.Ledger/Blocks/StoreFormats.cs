@@ -10,7 +10,7 @@ public static class StoreFormats
     public const int First = 1;
 
     /// <summary>The newest format that this program reads.</summary>
-    public const int Newest = 12;
+    public const int Newest = 13;
 
     /// <summary>
     /// The oldest format that this program writes, which is that of version 1.10. Opening an older store for writing raises it to this

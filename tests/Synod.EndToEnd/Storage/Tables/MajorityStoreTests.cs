@@ -24,7 +24,7 @@ public sealed class MajorityStoreTests : IDisposable
 
         var store = await accounts.OpenAsync(given);
 
-        Assert.Equal((home, limit ?? 12), (store.Home, await store.Format.ReadAsync(default)));
+        Assert.Equal((home, limit ?? 13), (store.Home, await store.Format.ReadAsync(default)));
     }
 
     [Theory]
