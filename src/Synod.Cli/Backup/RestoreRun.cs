@@ -316,6 +316,9 @@ internal sealed class RestoreRun(BackupFolder folder)
 /// <summary>The signing key of a backup's original store, as a file.</summary>
 internal sealed class OriginalKey : IDisposable
 {
+    // Programs that write only older formats look for a restored key in the data directory.
+    private const int FirstFormatWithKeySource = 13;
+
     private readonly bool _isScratch;
 
     private OriginalKey(string path, bool isScratch)
@@ -325,6 +328,10 @@ internal sealed class OriginalKey : IDisposable
     }
 
     public string Path { get; }
+
+    /// <summary>True if the new store's key stays in this file: the operator has named it, and all versions can find it there.</summary>
+    /// <param name="format">The new store's format.</param>
+    public bool StaysInItsFile(int format) => !_isScratch && format >= FirstFormatWithKeySource;
 
     /// <summary>Opens the key, or decrypts it from the backup.</summary>
     /// <param name="run">The backup.</param>
@@ -341,7 +348,7 @@ internal sealed class OriginalKey : IDisposable
                 var saved = File.Exists(run.KeyFile)
                     ? run.KeyFile
                     : throw new KeyFileException("The backup has no signing key. Pass your copy with --key, or --lost if it is gone.");
-                EncryptedSigningKey.Decrypt(saved, ReadPassphrase(passphrase), key.Path);
+                EncryptedSigningKey.Decrypt(saved, Passphrase.Read(passphrase).Text, key.Path);
             }
 
             var ids = new SigningKeyEditor(key.Path).List().Where(one => one.CanSign).Select(one => one.Id);
@@ -379,13 +386,6 @@ internal sealed class OriginalKey : IDisposable
         editor.Know(run.Keys);
         return key;
     }
-
-    /// <summary>The passphrase in a file, without the end of its line.</summary>
-    /// <exception cref="CliException">The file has no passphrase.</exception>
-    public static string ReadPassphrase(string path) =>
-        InputFile.ReadAllTextLossy(path).TrimEnd('\r', '\n') is { Length: > 0 } passphrase
-            ? passphrase
-            : throw CliException.Usage($"'{path}' has no passphrase. Write the passphrase into this file.");
 
     /// <summary>Deletes the temporary file of a decrypted key.</summary>
     public void Dispose()

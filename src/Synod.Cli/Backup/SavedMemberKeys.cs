@@ -17,6 +17,9 @@ internal sealed class SavedMemberKeys(IObjectStore place, IReadOnlyList<string> 
     /// <summary>The objects that have the current keys under the given passphrase, once they are renewed.</summary>
     public IEnumerable<string> Saved => passphrase is null || Failure is not null ? [] : files.Select(NameOf);
 
+    /// <summary>The object of a member's key file.</summary>
+    public static string NameOf(string file) => Prefix + Path.GetFileName(file);
+
     /// <summary>Copies a backup's member keys to a folder, and returns the files. They stay encrypted.</summary>
     public static IReadOnlyList<string> Download(IObjectStore place, string folder)
     {
@@ -78,8 +81,6 @@ internal sealed class SavedMemberKeys(IObjectStore place, IReadOnlyList<string> 
 
         return changed;
     }
-
-    private static string NameOf(string file) => Prefix + Path.GetFileName(file);
 
     private static bool HasAllKeys(string? saved, string file) => saved is not null && EncryptedSigningKey.SignersOf(saved) is { } ids
         && new SigningKeyEditor(file).List().All(key => !key.CanSign || ids.Contains(key.Id));

@@ -12,7 +12,7 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
     public const string HowToKeep = "add --with-key FILE to save it under the passphrase in FILE. "
         + "If you have a copy of the key in a safe place, add --key-kept-elsewhere instead.";
 
-    /// <summary>The store, if a key that would be lost with it must be in the backup; otherwise null.</summary>
+    /// <summary>The store, if a key that could be lost with it must be in the backup; otherwise null.</summary>
     public StoreLocation? Store { get; init; }
 
     /// <summary>Why the backup cannot replace the service without the store's key; null if it can, or if that key is elsewhere.</summary>
@@ -83,12 +83,15 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
                 + $"Name a copy of that key with --key, and {HowToKeep}";
         }
 
-        if (Store?.FindSigningKeyInside(signer) is not { } file)
+        // The silos of a database keep their key on other machines.
+        if (Store?.SigningKeyPath is not { } usual)
         {
             return null;
         }
 
-        var again = file == Store.SigningKeyPath ? "again" : $"again with --key {file}";
-        return $"The key {signer} is in the data directory, and would be lost with it. Run the backup {again}, and {HowToKeep}";
+        // No path tells which disks fail together, so a key outside the directory needs a copy too.
+        var file = Store.FindSigningKey(signer);
+        var again = file == usual ? "again" : $"again with --key {file ?? "and the file that the server's --key names"}";
+        return $"The key {signer} could be lost with the data directory. Run the backup {again}, and {HowToKeep}";
     }
 }

@@ -24,10 +24,15 @@ internal sealed class BackupCommand
     private readonly Option<string> _withKey = Parsed.Option(
         "--with-key", "FILE", "Save the signing key and members' keys, encrypted with the passphrase in this file.", Parsed.Path);
 
+    private readonly Option<bool> _newPassphrase = new("--new-passphrase")
+    {
+        Description = "With --with-key: replace keys that were saved under another passphrase. Pass it once, and not in a scheduled job.",
+    };
+
     private readonly Option<bool> _keyKeptElsewhere = new("--key-kept-elsewhere")
     {
         Description = "Declare that you keep copies of those keys in another place. This holds until the signing key changes. "
-            + "If the key is in the data directory and the backup has neither it nor this declaration, the command exits with 4.",
+            + "With --data, the command exits with 4 if the backup has neither the key nor this declaration.",
     };
 
     private readonly Option<string> _key = Parsed.Option(
@@ -44,7 +49,8 @@ internal sealed class BackupCommand
         "backup", "Back up a store's ledgers and API keys to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
         _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _segments, _every,
-        _withKey, _key, _keyKeptElsewhere, _withAccess, _grains.Place, _grains.Without, VerifyBackupCommand.Build(options),
+        _withKey, _newPassphrase, _key, _keyKeptElsewhere, _withAccess, _grains.Place, _grains.Without,
+        VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {
         using var place = _places.Open(session, session.Get(_place) ?? throw CliException.Usage(
@@ -54,6 +60,11 @@ internal sealed class BackupCommand
         if (session.Get(_withKey) is null ? hasKey : !hasKey && !knowsKey)
         {
             throw CliException.Usage("--key needs --with-key. With --store, --with-key also needs --key FILE, the signing key.");
+        }
+
+        if (session.Get(_newPassphrase) && (!session.Has(_withKey) || session.Has(_every)))
+        {
+            throw CliException.Usage("--new-passphrase needs --with-key, and is for a single run: omit --every.");
         }
 
         return session.Get(_every) is { } pause ? await RepeatAsync(session, place, pause) : await RunAsync(session, place);
@@ -152,7 +163,7 @@ internal sealed class BackupCommand
         var store = reader.Store;
         await RefuseWithoutSegmentsAsync(session, place, store);
         var began = Timestamp.From(session.Host.Clock.GetUtcNow());
-        var passphrase = session.Get(_withKey) is { } file ? OriginalKey.ReadPassphrase(file) : null;
+        var (passphrase, refusal) = ReadPassphrase(session, place, location);
         var key = new SavedSigningKey(place, passphrase is null ? null : (session.Get(_key) ?? location.SigningKeyPath!, passphrase))
         {
             Store = location,
@@ -195,8 +206,9 @@ internal sealed class BackupCommand
 
         string[] missing =
         [
-            .. Lacks("the signing key", key.Failure),
-            .. Lacks("a member's key", members.Failure),
+            .. refusal is null
+                ? Lacks("the signing key", key.Failure).Concat(Lacks("a member's key", members.Failure))
+                : Lacks("the signing key under this passphrase", refusal),
             .. Lacks("the current API keys", keys.Failure),
             .. Lacks("the current grain state", grains.Failure),
         ];
@@ -205,6 +217,20 @@ internal sealed class BackupCommand
 
         string[] Lacks(string part, string? why) =>
             why is null ? [] : [$"The backup in '{place.Location}' has the ledgers, but not {part}. {why}"];
+    }
+
+    // A refused passphrase does not stop the run, which must still save the ledgers.
+    private (string? Passphrase, string? Refusal) ReadPassphrase(CommandSession session, IObjectStore place, StoreLocation location)
+    {
+        if (session.Get(_withKey) is not { } file)
+        {
+            return (null, null);
+        }
+
+        var passphrase = Passphrase.Read(file);
+        string[] kept = session.Get(_newPassphrase) ? [] : [SigningKeyFile.Name, .. location.MemberKeyPaths.Select(SavedMemberKeys.NameOf)];
+        var refusal = passphrase.FindRefusal(place, kept);
+        return (refusal is null ? passphrase.Text : null, refusal);
     }
 
     // The job that wrote the folder still erases there, so that no erased metadata outlasts the upgrade unnoticed.

@@ -173,18 +173,28 @@ internal static class RestoreCommand
         CommandSession session)
     {
         var written = 0L;
+        var leavesKey = original?.StaysInItsFile(format) == true;
+        var key = leavesKey ? original!.Path : Path.Combine(path, SigningKeyFile.Name);
         await SqliteStoreDirectory.RestoreAsync(
             path, acceptors, format, original is null ? null : (run.Origin.Prefix, begun ?? run.Origin.Timeline, original.Path),
             session.Host.Clock,
             async votes =>
             {
-                var key = Path.Combine(path, SigningKeyFile.Name);
                 new SigningKeyEditor(key).Know(run.Keys);
                 session.CheckOwner(key);
                 await access.WriteAsync(new AccessFile(path), session.Cancel);
                 written = await WriteAsync(session, run, votes, requests: 1, session.Cancel);
             },
-            votes => RestoredHeads.WriteAsync(session, StoreAcceptors.Fixed(votes), run.Heads));
+            votes => RestoredHeads.WriteAsync(session, StoreAcceptors.Fixed(votes), run.Heads),
+            leavesKey);
+        if (original is not null)
+        {
+            session.Output.Note(RestoredKey.Find(path) is null
+                ? $"The signing key is in '{key}'. If the server has --key, move the file to that path."
+                : $"The signing key stays in '{key}'. Start the server with --key {key}. "
+                    + "A first start without --key copies that file into the data directory.");
+        }
+
         return written;
     }
 

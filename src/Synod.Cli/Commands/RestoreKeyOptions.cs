@@ -6,7 +6,8 @@ namespace Synod.Cli;
 internal sealed class RestoreKeyOptions
 {
     public Option<string> File { get; } = Parsed.Option(
-        "--key", "FILE", "The signing key file: the original service's with --replace, the new store's with --store or --lost.",
+        "--key", "FILE",
+        "The signing key file: the original service's with --replace. With --with-key, --lost or a copy on --store, it is written there.",
         Parsed.Path);
 
     public Option<string> Passphrase { get; } = Parsed.Option(
@@ -41,7 +42,7 @@ internal sealed class RestoreKeyOptions
                 "The original signing key is used only with --replace. Without it, the restore makes an independent copy with a new key.");
         }
 
-        if (isReplacement && isDirectory && !isOnNodes && !isLost && file is not null == hasPassphrase)
+        if (isReplacement && isDirectory && !isOnNodes && !isLost && file is null && !hasPassphrase)
         {
             throw CliException.Usage(
                 "--replace needs the original's signing key: --key FILE, or --with-key if the backup has it. If it is gone, pass --lost.");
@@ -77,7 +78,7 @@ internal sealed class RestoreKeyOptions
         }
         else if (session.Get(Passphrase) is { } passphrase && data is not null)
         {
-            foreach (var warning in SavedMemberKeys.Restore(source.MemberKeys, OriginalKey.ReadPassphrase(passphrase), data))
+            foreach (var warning in SavedMemberKeys.Restore(source.MemberKeys, Cli.Passphrase.Read(passphrase).Text, data))
             {
                 session.Output.Note("Warning: " + warning);
             }

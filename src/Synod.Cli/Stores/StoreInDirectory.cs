@@ -9,7 +9,7 @@ namespace Synod.Cli;
 /// <summary>The data directory of a server, an embedded ledger or a read replica.</summary>
 internal sealed class StoreInDirectory(string path) : StoreLocation
 {
-    public override string SigningKeyPath => Path.Combine(path, SigningKeyFile.Name);
+    public override string SigningKeyPath => RestoredKey.Find(path) ?? Path.Combine(path, SigningKeyFile.Name);
 
     public override string KeysPath => new AccessFile(path).Path;
 
@@ -20,10 +20,10 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
     public override IReadOnlyList<string> MemberKeyPaths => [.. MemberFiles.ListKeys(path).Where(file => IsBelow(path, file))];
 
     // A server's --key may name another file of the directory.
-    public override string? FindSigningKeyInside(string? id) => IsBelow(path, SigningKeyPath)
+    public override string? FindSigningKey(string? id) => Has(SigningKeyPath, id)
         ? SigningKeyPath
         : Directory.EnumerateFiles(path, "*", new EnumerationOptions { RecurseSubdirectories = true })
-            .FirstOrDefault(file => Path.GetExtension(file) is ".key" or ".pem" && IsBelow(path, file) && Has(file, id));
+            .FirstOrDefault(file => Path.GetExtension(file) is ".key" or ".pem" && Has(file, id));
 
     public override Task<StoreReader> ReadAsync(CancellationToken cancellationToken)
     {
@@ -59,6 +59,19 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
     // A read replica has no acceptors to open.
     public override Task<int> ReadFormatAsync(CommandSession session) => Task.FromResult(SqliteStoreDirectory.ReadFormat(path));
 
+    /// <summary>True if a file exists below a directory, and is no link to a file outside it.</summary>
+    private static bool IsBelow(string directory, string file)
+    {
+        if (!File.Exists(file))
+        {
+            return false;
+        }
+
+        var target = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
+        var relative = Path.GetRelativePath(directory, target);
+        return !Path.IsPathRooted(relative) && !relative.StartsWith(".." + Path.DirectorySeparatorChar, StringComparison.Ordinal);
+    }
+
     private static bool Has(string file, string? id)
     {
         try
@@ -67,7 +80,7 @@ internal sealed class StoreInDirectory(string path) : StoreLocation
         }
         catch (KeyFileException)
         {
-            // It may be a certificate, or the key of one.
+            // It may be missing, or be a certificate or the key of one.
             return false;
         }
     }

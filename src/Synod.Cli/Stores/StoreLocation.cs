@@ -35,9 +35,9 @@ internal abstract class StoreLocation
         return NodeDirectory.Describe(path) is { } node ? new StoreOnNodes(path, node) : new StoreInDirectory(path);
     }
 
-    /// <summary>The signing key's file if it is in the store's directory, and would be lost with it; otherwise null.</summary>
+    /// <summary>The signing key's file, as far as the store tells; otherwise null.</summary>
     /// <param name="id">The id of the key that signs the list of ledgers.</param>
-    public virtual string? FindSigningKeyInside(string? id) => null;
+    public virtual string? FindSigningKey(string? id) => SigningKeyPath;
 
     /// <summary>Opens the store for reading. Its service may be running.</summary>
     public abstract Task<StoreReader> ReadAsync(CancellationToken cancellationToken);
@@ -56,19 +56,6 @@ internal abstract class StoreLocation
 
     /// <summary>Reads the store's format.</summary>
     public virtual async Task<int> ReadFormatAsync(CommandSession session) => FormatOf(await OpenAcceptorsAsync(session));
-
-    /// <summary>True if a file exists below a directory, and is no link to a file outside it.</summary>
-    protected static bool IsBelow(string directory, string file)
-    {
-        if (!File.Exists(file))
-        {
-            return false;
-        }
-
-        var target = File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName ?? file;
-        var relative = Path.GetRelativePath(directory, target);
-        return !Path.IsPathRooted(relative) && !relative.StartsWith(".." + Path.DirectorySeparatorChar, StringComparison.Ordinal);
-    }
 }
 
 /// <summary>A store that is open for audits and backups.</summary>

@@ -12,8 +12,6 @@ internal sealed class StoreOnNodes(string path, NodeDescription node) : StoreLoc
 {
     public override string SigningKeyPath => node.Key;
 
-    public override string? FindSigningKeyInside(string? id) => IsBelow(path, node.Key) ? node.Key : null;
-
     public NodeReader Open() =>
         NodeReader.Open(path, KeyVaultKeys.Connect) ?? throw new StoreDirectoryException($"'{path}' is no longer a node's directory.");
 

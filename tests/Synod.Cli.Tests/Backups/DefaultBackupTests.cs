@@ -90,16 +90,19 @@ public sealed class DefaultBackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("outside.pem", ExitCode.Ok)]
-    [InlineData("data/inside.pem", ExitCode.Unavailable)]
-    public async Task A_key_that_the_server_names_is_needed_only_if_it_is_in_the_directory(string key, ExitCode code)
+    [InlineData("outside.pem")]
+    [InlineData("data/inside.pem")]
+    public async Task A_key_that_the_server_names_is_needed_once_wherever_it_is(string key)
     {
         Directory.CreateDirectory(_scratch.Data);
         await RunAsync("", $"signing-key create {_scratch[key]}");
         await using var original = await RunningServer.StartAsync(Options(_scratch.Data) with { Key = _scratch[key] });
         await original.OpenBankAsync();
 
-        Assert.Equal(code, (await CliRun.Of(BackUp)).Code);
+        await RefuseAsync(BackUp, ExitCode.Unavailable, "Run the backup again with --key");
+
+        await RunAsync("", $"{BackUp} --key {_scratch[key]} {WithKey}");
+        await RunAsync("", BackUp);
     }
 
     [Fact]

@@ -38,15 +38,11 @@ public static class EncryptedSigningKey
     public static bool IsCopyOf(string encrypted, string path, string passphrase)
     {
         var plain = new SigningKeyEditor(path).Edit(keys => string.Concat(keys.Select(key => key.ToPem())));
-        try
-        {
-            return Decrypt(encrypted, passphrase) == plain;
-        }
-        catch (Exception error) when (error is CryptographicException or ArgumentException or PlatformNotSupportedException)
-        {
-            return false;
-        }
+        return TryDecrypt(encrypted, passphrase) == plain;
     }
+
+    /// <summary>True if a passphrase decrypts all keys of a text.</summary>
+    public static bool CanDecrypt(string encrypted, string passphrase) => TryDecrypt(encrypted, passphrase) is not null;
 
     /// <summary>Writes the keys of an encrypted file to one that its owner alone may read.</summary>
     /// <exception cref="KeyFileException">
@@ -77,6 +73,18 @@ public static class EncryptedSigningKey
 
     private static string WithChecksum(string text) =>
         $"{text}{Checksum}{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}\n";
+
+    private static string? TryDecrypt(string encrypted, string passphrase)
+    {
+        try
+        {
+            return Decrypt(encrypted, passphrase);
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException or PlatformNotSupportedException)
+        {
+            return null;
+        }
+    }
 
     private static string Decrypt(ReadOnlySpan<char> text, string passphrase)
     {

@@ -38,6 +38,24 @@ public static class SigningKeyFile
         }
     }
 
+    /// <summary>True if there is certainly nothing at a key's path.</summary>
+    /// <remarks>
+    /// File.Exists is also false for a directory, which container runtimes make where the file to mount is missing, and for a file in a
+    /// closed directory. Neither means that there is no key.
+    /// </remarks>
+    public static bool IsMissing(string path)
+    {
+        try
+        {
+            _ = File.GetAttributes(path);
+            return false;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return error is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
     /// <summary>Makes a key, and writes it after those of a file.</summary>
     /// <exception cref="KeyFileException">The file cannot be read, or is not a key.</exception>
     /// <exception cref="IOException">The file cannot be written.</exception>
@@ -79,21 +97,6 @@ public static class SigningKeyFile
         return (mode & Write) != 0 || ((mode & Read) != 0 && isOurs())
             ? $"The signing key '{path}' can be read or written by others. Give it the mode 0600."
             : null;
-    }
-
-    // File.Exists is also false for a directory, which container runtimes make where the file to mount is missing, and for a file in a
-    // closed directory. Neither means that there is no key.
-    private static bool IsMissing(string path)
-    {
-        try
-        {
-            _ = File.GetAttributes(path);
-            return false;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return error is FileNotFoundException or DirectoryNotFoundException;
-        }
     }
 
     // Tests by setting the current mode again, which succeeds only for the owner on a writable file system.

@@ -65,10 +65,13 @@ internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
 
     private PemCheckpointSigner OpenSigner()
     {
+        RestoredKey.CopyIfNeeded(files);
+        StoreDirectoryException.ThrowIf(_hasHistory ? UnusedKey.FindRefusal(files) : null);
         var signer = SigningKeyFile.Open(files.SigningKey, storeIsNew: !_hasHistory);
         try
         {
             Recognise(signer);
+            RestoredKey.Forget(files);
         }
         catch
         {
@@ -76,11 +79,7 @@ internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
             throw;
         }
 
-        if (SigningKeyFile.Warning(files.SigningKey) is { } warning)
-        {
-            _warnings.Add(warning);
-        }
-
+        _warnings.AddRange(new[] { SigningKeyFile.Warning(files.SigningKey), UnusedKey.FindWarning(files) }.OfType<string>());
         return signer;
     }
 

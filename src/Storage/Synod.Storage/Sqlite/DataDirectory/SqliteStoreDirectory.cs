@@ -111,18 +111,19 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
     /// <param name="path">The directory, which is missing or empty.</param>
     /// <param name="acceptors">1, 3, 5 or 7.</param>
     /// <param name="format">The new store's format.</param>
-    /// <param name="original">For a replacement: the prefix of origins, the timeline, and the file of the key, which is copied.</param>
+    /// <param name="original">For a replacement: the prefix of origins, the timeline, and the file of the key.</param>
     /// <param name="clock">The source of a new store's creation time.</param>
     /// <param name="fill">Writes the votes of all acceptors. It must fail if any write fails, and must not read while it writes.</param>
     /// <param name="finish">Writes the rest, without those restrictions.</param>
+    /// <param name="leavesKey">True to leave the original's key in its file (<see cref="RestoredKey"/>), and false to copy it.</param>
     /// <exception cref="StoreDirectoryException">The directory or the key cannot be used; the message is for an operator.</exception>
     /// <exception cref="IOException">The directory cannot be written.</exception>
     public static async Task RestoreAsync(
         string path, int acceptors, int format, (string Origin, Timeline Timeline, string Key)? original, TimeProvider clock,
-        Func<IReadOnlyList<ISlotStore>, Task> fill, Func<IReadOnlyList<ISlotStore>, Task> finish)
+        Func<IReadOnlyList<ISlotStore>, Task> fill, Func<IReadOnlyList<ISlotStore>, Task> finish, bool leavesKey = false)
     {
         StoreDirectoryException.ThrowIf(StoreOptions.Problem(acceptors, original?.Origin));
-        var files = StoreFiles.In(path);
+        var files = StoreFiles.In(path) with { NamedKey = leavesKey && original is { Key: var key } ? Path.GetFullPath(key) : null };
         var manifest = StoreCreation.BeginRestore(files, acceptors, original?.Origin, format, original?.Key, clock);
 
         // The first opening creates the index, and checks the key.
@@ -131,6 +132,7 @@ public sealed class SqliteStoreDirectory : IAsyncDisposable
         // A write-ahead log would double the writes. The votes need none, since a store whose restore was interrupted never opens.
         await FillAsync(files, manifest, SqliteSlotStore.Options with { HasLog = false }, fill);
         await FillAsync(files, manifest, SqliteSlotStore.Options, finish);
+        RestoredKey.Note(files);
         (manifest with { Restoring = false }).In(original?.Timeline ?? Timeline.First).Write(files.Manifest);
     }
 

@@ -88,7 +88,8 @@ internal static class StoreCreation
         return complete;
     }
 
-    /// <summary>Makes an empty store that is marked as <see cref="StoreManifest.Restoring"/>, with a copy of a key or a new one.</summary>
+    /// <summary>Makes an empty store that is marked as <see cref="StoreManifest.Restoring"/>, and gives it a signing key.</summary>
+    /// <param name="signingKey">The original's key, which is copied unless it is the named key of the files; null for a new key.</param>
     /// <exception cref="StoreDirectoryException">The directory or the key cannot be used.</exception>
     public static StoreManifest BeginRestore(
         StoreFiles files, int acceptors, string? origin, int format, string? signingKey, TimeProvider clock)
@@ -105,7 +106,7 @@ internal static class StoreCreation
             var isTaken = StoreManifest.ReadMachine(files.Manifest) is not null || StoreManifest.Read(files.Manifest) is not null;
             StoreDirectoryException.ThrowIf(isTaken ? $"There is a store in '{files.Root}' already." : null);
             var manifest = Begin(files, acceptors, origin, format, clock, isRestore: true);
-            if (signingKey is not null)
+            if (signingKey is not null && files.NamedKey is null)
             {
                 DurableFile.WriteAllText(files.SigningKey, InputFile.ReadAllTextLossy(signingKey), secret: true);
             }
