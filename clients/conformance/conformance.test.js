@@ -55,7 +55,8 @@ for (const { name, ledger, notDotNet, run } of scenarios) {
 shortTest('the terminal reports a payment that a proxy has answered', async t => {
   const [{ ledger }, proxy] = [await createLedger(server, apiKey), await startProxy([server.url])];
   t.after(proxy.close);
-  const line = `transfer --debit bank --credit ada --amount 1 --id a --ledger ${ledger} --server ${proxy.servers[0]} --api-key ${apiKey}`;
+  const line = `transfer --debit bank --credit ada --amount 1 --minor-units --id a --ledger ${ledger} `
+    + `--server ${proxy.servers[0]} --api-key ${apiKey}`;
   for (const [answers, code] of [[[page(503), page(520)], 0], [[redirect(307)], 6], [[page(200)], 6]]) {
     proxy.faults = answers.map(afterCommit);
     assert.equal(await synod(...line.split(' ')).then(() => 0, error => error.code), code);

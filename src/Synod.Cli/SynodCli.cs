@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Synod.Hosting;
 using Synod.Server.Shared;
 
 namespace Synod.Cli;
@@ -21,7 +20,6 @@ public static class SynodCli
             Error = stderr,
             IsInteractive = isInteractive,
             In = isInteractive && !Console.IsInputRedirected ? Console.In : null,
-            IsScript = MayBeScript(isTerminal, OperatingSystem.IsWindows(), ShellJob.IsPartOfScript),
             Width = isTerminal ? Math.Max(Console.WindowWidth, 80) : 240,
         });
     }
@@ -72,9 +70,6 @@ public static class SynodCli
 
         return (ExitCode)await parsed.InvokeAsync(invocation, cancellationToken);
     }
-
-    // Windows cannot tell a script at a terminal from a person, and a question would stop the script.
-    internal static bool MayBeScript(bool isTerminal, bool isWindows, bool isPartOfScript) => !isTerminal || isWindows || isPartOfScript;
 
     internal static RootCommand BuildRoot(CommonOptions options)
     {

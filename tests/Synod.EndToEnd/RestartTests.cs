@@ -6,7 +6,7 @@ namespace Synod.EndToEnd;
 [Trait("Lane", "Deadlines")]
 public class RestartTests
 {
-    private const string Payment = "transfer --debit world --credit till --amount 25 --id t-1";
+    private const string Payment = "transfer --debit world --credit till --amount 25 --minor-units --id t-1";
 
     [Fact]
     public async Task A_payment_and_its_receipt_outlive_a_kill()

@@ -41,13 +41,24 @@ public sealed record SynodClientOptions
     public bool Witnessed { get => field || Witnesses is not null; init; }
 
     /// <summary>The API key, from <c>synod key create</c>; null for a service without access control.</summary>
-    public string? ApiKey { get; init; }
+    /// <remarks>White space around it is removed, such as the line break that ends a file.</remarks>
+    /// <exception cref="ArgumentException">It has a character that no key has.</exception>
+    public string? ApiKey
+    {
+        get;
+        init => field = value is null || CanBeKey(value.Trim())
+            ? value?.Trim()
+            : throw new ArgumentException("The API key has a character that no key has, such as a space within it.", nameof(value));
+    }
 
     /// <summary>The clock for timeouts and waits.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>A source of random numbers from 0 to 1, which keep many clients from retrying at the same time.</summary>
     public Func<double> Jitter { get; init; } = Random.Shared.NextDouble;
+
+    /// <summary>True if a text has only the characters of a key or a token: printable ASCII without spaces.</summary>
+    internal static bool CanBeKey(string text) => !text.AsSpan().ContainsAnyExceptInRange('!', '~');
 
     /// <summary>The keys that a receipt is verified against.</summary>
     /// <exception cref="InvalidOperationException">No key is trusted.</exception>

@@ -7,7 +7,6 @@ namespace Synod.Cli;
 internal sealed class AccountAssets(CommandSession session)
 {
     private readonly Dictionary<AccountId, Asset> _known = [];
-    private bool _isConfirmed;
 
     /// <summary>An account's asset, or the one that the chart would open it with.</summary>
     public async Task<Asset> OfAsync(AccountId id, CancellationToken cancellationToken)
@@ -45,57 +44,21 @@ internal sealed class AccountAssets(CommandSession session)
         }
     }
 
-    /// <summary>Before a write, asks a person whether digits alone are meant as minor units. A script is asked nothing.</summary>
-    /// <param name="typed">One amount for each transfer, or one for all.</param>
-    /// <param name="readTransfers">Reads the transfers.</param>
-    /// <exception cref="CliException">The answer is not yes.</exception>
-    public async Task ConfirmIfMinorAsync(TypedAmount[] typed, Func<Task<IReadOnlyList<Transfer>>> readTransfers)
-    {
-        if (!session.CanAsk() || typed.All(amount => amount.Minor is null))
-        {
-            return;
-        }
+    /// <summary>A typed amount of an account's asset, in minor units.</summary>
+    public Task<Amount> AmountOfAsync(TypedAmount typed, AccountId account) => AmountOfAsync(typed, () => Task.FromResult(account));
 
-        var assets = new Asset?[typed.Length];
+    /// <summary>The same for an account that has to be looked up. With <c>--minor-units</c>, nothing is read.</summary>
+    public async Task<Amount> AmountOfAsync(TypedAmount typed, Func<Task<AccountId>> findAccount)
+    {
         try
         {
-            foreach (var (i, transfer) in (await readTransfers()).Take(typed.Length).Index())
-            {
-                assets[i] = await OfAsync(transfer.Debit, session.Cancel);
-            }
+            return typed.OfAnyAsset(session.InMinorUnits)
+                ?? typed.Of(await OfAsync(await findAccount(), session.Cancel), session.InMinorUnits);
         }
-        catch (SynodProblemException e) when (e.Status is 403 or 404)
+        catch (SynodProblemException refusal) when (refusal.Status == 403)
         {
-            // A key may pay from an account that it cannot read. The question then names no asset.
-        }
-
-        var ambiguities = typed.Zip(assets, (amount, asset) => amount.AmbiguityIn(asset)).OfType<string>().Distinct().ToArray();
-        if (ambiguities.Length > 0)
-        {
-            if (!await session.ConfirmAsync($"{string.Join('\n', ambiguities)}\nContinue with minor units?"))
-            {
-                throw new CliException(ExitCode.Refused, "Nothing was submitted.");
-            }
-
-            _isConfirmed = true;
-        }
-    }
-
-    /// <summary>
-    /// Warns of amounts that were typed as digits alone. Call it after the write: such amounts need no lookup, so a key that may not read
-    /// the accounts can send them.
-    /// </summary>
-    /// <param name="typed">One amount for each transfer, or one for all.</param>
-    /// <param name="transfers">The transfers. A capture or a refund may have fewer than were typed.</param>
-    public async Task WarnIfMinorAsync(TypedAmount[] typed, IReadOnlyList<Transfer> transfers)
-    {
-        if (!_isConfirmed && Array.Exists(typed, amount => amount.Minor is not null) && await TryOfAsync(transfers) is { } assets)
-        {
-            var each = assets.Distinct().ToArray() is [var only] ? typed.Select(_ => only) : assets.Count == typed.Length ? assets : [];
-            foreach (var (amount, asset) in typed.Zip(each).Distinct())
-            {
-                amount.WarnIfMinor(asset, session.Output);
-            }
+            session.Output.Note($"This key may not read the asset of the amount '{typed}'. Give it in minor units, with --minor-units.");
+            throw;
         }
     }
 

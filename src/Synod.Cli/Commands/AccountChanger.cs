@@ -3,48 +3,58 @@ using Synod.Client;
 namespace Synod.Cli;
 
 /// <summary>
-/// Sends the requests of <c>synod account change</c>. The API replaces an account's limits as a whole, and changes one period in each
-/// request. So a change of limits reads the account first, and is guarded by the revision that it read.
+/// Sends the requests of <c>synod account change</c>. The API replaces an account's limits and its metadata as a whole, and changes one
+/// period in each request. So such a change reads the account first, and is guarded by the revision that it read.
 /// </summary>
-internal sealed class AccountChanger(CommandSession session, DebitLimitOptions limits)
+internal sealed class AccountChanger(CommandSession session, DebitLimitOptions limits, AccountMetadataOptions metadata)
 {
     // An attempt is lost only to a change that succeeded, so this many people can change one account at once.
     private const int MaxAttempts = 10;
 
-    /// <summary>Adds the options for limits to a change, sends it, and returns the changed account.</summary>
+    /// <summary>Adds the options for limits and metadata to a change, sends it, and returns the changed account.</summary>
     public async Task<AccountDetails> ChangeAsync(ChangeAccount change)
     {
         limits.Check(session);
-        if (!limits.NeedAccount(session))
+        if (!limits.NeedAccount(session) && !metadata.KeepOtherPairs(session))
         {
-            return await SendAsync(change with { DebitLimits = limits.RemoveAll(session) ? [] : null });
+            return await SendAsync(change with
+            {
+                DebitLimits = limits.RemoveAll(session) ? [] : null,
+                Metadata = metadata.MetadataOf(session, account: null),
+            });
         }
 
         for (var attempt = 1; ; attempt++)
         {
             var account = await session.Client.ReadAccountAsync(session.Ledger, change.Id, at: null, local: false, session.Cancel);
-            var withLimits = change with { DebitLimits = limits.LimitsOf(session, account), RemoveLimits = limits.RemovalsOf(session) };
+            var complete = change with
+            {
+                DebitLimits = limits.LimitsOf(session, account),
+                RemoveLimits = limits.RemovalsOf(session),
+                Metadata = metadata.MetadataOf(session, account),
+            };
             var periods = limits.PeriodChangesOf(session, account);
-            RequireKept(withLimits.DebitLimits, periods);
+            RequireKept(complete.DebitLimits, periods);
 
             // A change of a period is never tried again: if two people reset a limit at once, it is to be reset once.
             if (periods.Length > 0)
             {
-                return await SendPeriodsAsync(withLimits, account, periods);
+                return await SendPeriodsAsync(complete, account, periods);
             }
 
-            if (change.Revision is not null || !limits.KeepOtherLimits(session))
+            var sendsBack = limits.KeepOtherLimits(session) || metadata.KeepOtherPairs(session);
+            if (change.Revision is not null || !sendsBack)
             {
-                return await SendAsync(withLimits);
+                return await SendAsync(complete);
             }
 
             try
             {
-                return await SendAsync(withLimits with { Revision = account.Revision });
+                return await SendAsync(complete with { Revision = account.Revision });
             }
             catch (SynodProblemException refusal) when (refusal.IsOvertakenChange && attempt < MaxAttempts)
             {
-                // The limits that were read may be stale, and sending them would undo the other change.
+                // The limits and pairs that were read may be stale, and sending them would undo the other change.
             }
         }
     }

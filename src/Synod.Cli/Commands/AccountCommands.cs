@@ -28,16 +28,16 @@ internal static class AccountCommands
             [("credit", NormalSide.Credit), ("debit", NormalSide.Debit)], "credit");
         var overdraft = Parsed.Option(
             "--overdraft", "N|unlimited",
-            "How far the balance may fall below zero: 10000 in minor units, 100.00 or 100USD in major units. Default: 0.",
+            "How far the balance may fall below zero, such as 100.00 or 100USD. Default: 0.",
             ParseOverdraft, () => "0");
         var metadata = MetadataOption.Create();
         var command = new Command("open", "Open an account. Repeating the command changes nothing.")
         {
-            id, options.Ledger, asset, side, overdraft, metadata,
+            id, options.Ledger, asset, side, overdraft, metadata, options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
-            var limit = session.Get(overdraft)(session.Get(asset), session.Output);
+            var limit = session.Get(overdraft)(session.Get(asset), session.InMinorUnits);
             var account = new OpenAccount(session.Get(id), session.Get(asset), session.Get(side), limit, session.MetadataOf(metadata));
             var written = await session.Client.OpenAccountAsync(session.Ledger, account, session.Cancel);
             await ShowAsync(session, written.Value);
@@ -49,41 +49,34 @@ internal static class AccountCommands
         var id = Parsed.Argument("ID", "The account id.", AccountId.Parse);
         var overdraft = Parsed.Option(
             "--overdraft", "N|unlimited",
-            "The new overdraft limit: 10000 in minor units, 100.00 or 100USD in major units.", ParseOverdraft);
+            "The new overdraft limit, such as 100.00 or 100USD.", ParseOverdraft);
         var status = Parsed.OneOf<AccountStatus?>(
             "--status",
             "The new status. A frozen account cannot make new payments. A closed one cannot pay or receive, and must be empty.",
             [("open", AccountStatus.Open), ("frozen", AccountStatus.Frozen), ("closed", AccountStatus.Closed)]);
-        var metadata = MetadataOption.Create();
-        var without = new Option<bool>("--no-metadata") { Description = "Remove the account's metadata." };
+        var metadata = new AccountMetadataOptions();
         var revision = MetadataOption.CreateRevision();
         var limits = new DebitLimitOptions();
         var command = new Command("change", "Change an account's overdraft, status, debit limits or metadata.")
         {
-            id, options.Ledger, overdraft, status, metadata, without, revision,
+            id, options.Ledger, overdraft, status, revision,
         };
-        foreach (var option in limits.Options)
+        foreach (var option in metadata.Options.Concat(limits.Options).Append(options.MinorUnits))
         {
             command.Options.Add(option);
         }
 
         return options.Online(command).Does(options, async session =>
         {
-            if (session.Get(without) && session.Has(metadata))
-            {
-                throw CliException.Usage("Give --metadata or --no-metadata, but not both.");
-            }
-
             var account = session.Get(id);
             var change = new ChangeAccount(account, session.Get(revision))
             {
                 Overdraft = session.Get(overdraft) is { } limit
-                    ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel), session.Output)
+                    ? limit(await new AccountAssets(session).OfAsync(account, session.Cancel), session.InMinorUnits)
                     : null,
                 Status = session.Get(status),
-                Metadata = session.Get(without) ? Metadata.None : session.Get(metadata),
             };
-            var changed = await new AccountChanger(session, limits).ChangeAsync(change);
+            var changed = await new AccountChanger(session, limits, metadata).ChangeAsync(change);
             await ShowAsync(session, changed);
             if (change.Status == AccountStatus.Frozen)
             {
@@ -353,7 +346,7 @@ internal static class AccountCommands
             : throw new FormatException("Use a whole percentage from 0 to 100.");
 
     // The amount in minor units depends on the account's asset.
-    private static Func<Asset, CommandOutput, Overdraft> ParseOverdraft(string text)
+    private static Func<Asset, bool, Overdraft> ParseOverdraft(string text)
     {
         if (text == "unlimited")
         {
@@ -361,6 +354,6 @@ internal static class AccountCommands
         }
 
         var limit = TypedAmount.Parse(text);
-        return (asset, output) => new Overdraft(limit.Of(asset, output));
+        return (asset, inMinorUnits) => new Overdraft(limit.Of(asset, inMinorUnits));
     }
 }

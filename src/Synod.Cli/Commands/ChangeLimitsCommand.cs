@@ -26,7 +26,7 @@ internal sealed class ChangeLimitsCommand
         var self = new ChangeLimitsCommand();
         var command = new Command("change-limits", "Change the debit limits of all accounts with a prefix. It is safe to repeat.")
         {
-            self._prefix, options.Ledger, self._limits, self._capsIncoming, self._asset, self._dryRun,
+            self._prefix, options.Ledger, self._limits, self._capsIncoming, self._asset, self._dryRun, options.MinorUnits,
         };
         return options.Online(command).Does(options, self.RunAsync);
     }
@@ -56,7 +56,7 @@ internal sealed class ChangeLimitsCommand
         }
 
         var accounts = await CountAsync(session);
-        LimitChange[] changes = [.. session.Get(_limits).Select(typed => typed.ToChange(accounts.Asset, session.Output))];
+        LimitChange[] changes = [.. session.Get(_limits).Select(typed => typed.ToChange(accounts.Asset, session.InMinorUnits))];
         var plan = new LimitPlan(session.Get(_prefix), accounts.Asset, changes)
         {
             IsDryRun = session.Get(_dryRun),

@@ -75,7 +75,8 @@ internal sealed class DebitLimitOptions
         if (session.Has(_replace))
         {
             RequireSettings(session.Get(_replace), account);
-            return [.. session.Get(_replace).Select(typed => typed.ApplyTo(NewLimit(session, typed.Per), account.Asset, session.Output))];
+            return Array.ConvertAll(
+                session.Get(_replace), typed => typed.ApplyTo(NewLimit(session, typed.Per), account.Asset, session.InMinorUnits));
         }
 
         if (!session.Has(_set))
@@ -95,7 +96,7 @@ internal sealed class DebitLimitOptions
             var present = typed.Amount is null
                 ? RequireLimit(account, typed.Per).ToLimit()
                 : limits.GetValueOrDefault(typed.Per, NewLimit(session, typed.Per));
-            limits[typed.Per] = typed.ApplyTo(present, account.Asset, session.Output);
+            limits[typed.Per] = typed.ApplyTo(present, account.Asset, session.InMinorUnits);
         }
 
         return [.. limits.Values];
@@ -110,7 +111,7 @@ internal sealed class DebitLimitOptions
         [
             .. extras.Keys.Union(resets).Order().Select(period => new PeriodChange(period, RequireLimit(account, period).ResetsAt)
             {
-                Extra = extras.GetValueOrDefault(period)?.Of(account.Asset, session.Output),
+                Extra = extras.GetValueOrDefault(period)?.Of(account.Asset, session.InMinorUnits),
                 Reset = resets.Contains(period),
             }),
         ];

@@ -89,7 +89,9 @@ internal static class LedgerCommands
     {
         var since = Parsed.Option<Timestamp?>(
             "--since", "TIME", "List only shards whose newest block is later than this RFC 3339 time.",
-            text => Timestamp.TryParse(text, out var time) ? time : throw new FormatException("Use a time such as 2026-01-31T12:00:00Z."));
+            text => Rfc3339.TryParse(text, out var time)
+                ? Timestamp.From(time)
+                : throw new FormatException("Use a time such as 2026-01-31T12:00:00Z, with Z or an offset."));
         return options.Online(new Command("heads", "List the height of each shard of all ledgers.") { since })
             .Does(options, async session =>
             {

@@ -135,7 +135,7 @@ internal static class TransactionCommands
     private static Command BuildPost(CommonOptions options)
     {
         var id = IdArgument();
-        var amounts = PartOption("Post in part: one amount per transfer, such as 2500 (minor units) or 25.00. Default: the full amounts.");
+        var amounts = PartOption("Post in part: one amount per transfer, such as 25.00. Default: the full amounts.");
         var effective = TypedDate.EffectiveOption();
         var part = Parsed.Option<TransactionId?>(
             "--id", "ID", "Post as a separate transaction with this id. The rest stays pending.", text => TransactionId.Parse(text));
@@ -143,7 +143,7 @@ internal static class TransactionCommands
             "--total", "For a pending transaction with a total: post this sum, taken from its transfers in order.", 1);
         var command = new Command("post", "Post (capture) a pending transaction, in full or in part.")
         {
-            id, options.Ledger, part, amounts, total, effective,
+            id, options.Ledger, part, amounts, total, effective, options.MinorUnits,
         };
         return options.Online(command)
             .Does(options, async session =>
@@ -151,20 +151,21 @@ internal static class TransactionCommands
                 var assets = new AccountAssets(session);
                 var reservation = session.Get(id);
                 var date = await TypedDate.InAsync(session, session.Get(effective));
+                if (session.Has(amounts) && session.Has(total))
+                {
+                    throw CliException.Usage("Give either --amounts or --total, not both.");
+                }
+
                 var posted = await PartAsync(session, assets, reservation, amounts);
-                Amount? sum = session.Get(total) is not [var typed] ? null
-                    : posted is not null ? throw CliException.Usage("Give either --amounts or --total, not both.")
-                    : typed.Minor
-                        ?? typed.Of(await assets.OfAsync((await TransfersOfAsync(session, reservation))[0].Debit, session.Cancel));
-                TypedAmount[] all = [.. session.Get(amounts) ?? [], .. session.Get(total) ?? []];
-                await assets.ConfirmIfMinorAsync(all, () => TransfersOfAsync(session, reservation));
+                Amount? sum = session.Get(total) is [var typed]
+                    ? await assets.AmountOfAsync(typed, async () => (await TransfersOfAsync(session, reservation))[0].Debit)
+                    : null;
                 var written = session.Get(part) is { } made
                     ? await session.Client.CaptureAsync(
                         session.Ledger, new CapturePending(made, reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel)
                     : await session.Client.PostAsync(
                         session.Ledger, new PostPending(reservation, posted) { EffectiveAt = date, Total = sum }, session.Cancel);
                 await ShowAsync(session, assets, written.Value, written.IsNew);
-                await assets.WarnIfMinorAsync(all, written.Value.Transfers);
             });
     }
 
@@ -179,32 +180,30 @@ internal static class TransactionCommands
     public static async Task<IReadOnlyList<Amount>?> PartAsync(
         CommandSession session, AccountAssets assets, TransactionId id, Option<TypedAmount[]> option)
     {
-        var typed = session.Get(option);
-        if (typed is null or [])
+        var typed = session.Get(option) ?? [];
+        if (typed is [])
         {
             return null;
         }
 
-        if (typed.All(amount => amount.Minor is not null))
-        {
-            return [.. typed.Select(amount => amount.Minor!.Value)];
-        }
-
-        var transfers = await TransfersOfAsync(session, id);
-        if (transfers.Count != typed.Length)
-        {
-            var plural = transfers.Count == 1 ? "" : "s";
-            throw CliException.Usage(
-                $"'{id}' has {transfers.Count} transfer{plural}, but {option.Name} has {typed.Length}. Give one amount per transfer.");
-        }
-
+        IReadOnlyList<Transfer>? transfers = null;
         var part = new List<Amount>();
-        foreach (var (amount, transfer) in typed.Zip(transfers))
+        foreach (var (index, amount) in typed.Index())
         {
-            part.Add(amount.Of(await assets.OfAsync(transfer.Debit, session.Cancel)));
+            part.Add(await assets.AmountOfAsync(amount, () => FindDebitAsync(index)));
         }
 
         return part;
+
+        async Task<AccountId> FindDebitAsync(int index)
+        {
+            transfers ??= await TransfersOfAsync(session, id);
+            var plural = transfers.Count == 1 ? "" : "s";
+            return transfers.Count == typed.Length
+                ? transfers[index].Debit
+                : throw CliException.Usage(
+                    $"'{id}' has {transfers.Count} transfer{plural}, but {option.Name} has {typed.Length}. Give one amount per transfer.");
+        }
     }
 
     private static async Task<IReadOnlyList<Transfer>> TransfersOfAsync(CommandSession session, TransactionId id) =>
@@ -238,6 +237,7 @@ internal static class TransactionCommands
         var command = new Command("reverse", "Reverse (refund) a posted transaction, in full or in part, with a new transaction.")
         {
             reverses, options.Ledger, id, amounts, pending, pastOverdraft, pastFreeze, pastLimits, effective, reference, metadata,
+            options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -258,12 +258,10 @@ internal static class TransactionCommands
                 PastFreeze = session.Get(pastFreeze),
                 PastLimits = session.Get(pastLimits),
             };
-            await assets.ConfirmIfMinorAsync(session.Get(amounts) ?? [], () => TransfersOfAsync(session, reversal.Reverses));
             try
             {
                 var written = await session.Client.ReverseAsync(session.Ledger, reversal, session.Cancel);
                 await ShowAsync(session, assets, written.Value, written.IsNew);
-                await assets.WarnIfMinorAsync(session.Get(amounts) ?? [], written.Value.Transfers);
                 return ExitCode.Ok;
             }
             catch (SynodProblemException refusal) when (refusal.Problem.Code == ProblemCodes.NotPosted)

@@ -24,7 +24,7 @@ internal static class TransactionListCommand
         var reversed = new Option<bool>("--reversed") { Description = "Only transactions with reversals; if false, only those without." };
         var asset = Parsed.Option<Asset?>(
             "--asset", "CODE/SCALE", "Only transactions that move this asset.", text => TypedAsset.Parse(text));
-        var least = AmountOption("--min-amount", "Only transactions that move at least this amount: 2500, or 25.00 with --asset.");
+        var least = AmountOption("--min-amount", "Only transactions that move at least this amount, such as 25.00 with --asset.");
         var most = AmountOption("--max-amount", "Only transactions that move at most this amount.");
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
         var posted = new Option<bool>("--posted-amounts") { Description = "If false, match the amounts reserved, and not those posted." };
@@ -37,6 +37,7 @@ internal static class TransactionListCommand
         {
             options.Ledger, ids, search, reference, original, partOf, metadata, without, account, author, status, reversed, asset, least,
             most, sum, posted, dates.Period, dates.From, dates.Before, order, lines.Limit, lines.Csv.Flag, lines.Csv.Output, lines.Csv.Bom,
+            options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -113,7 +114,7 @@ internal static class TransactionListCommand
 
     private static Amount? MinorOf(CommandSession session, TypedAmount? typed, Asset? asset) =>
         typed is null ? null
-        : asset is { } counts ? typed.Of(counts, session.Output)
-        : typed.Minor is { } minor ? minor
-        : throw CliException.Usage($"'{typed}' is in major units, so it needs --asset, such as --asset EUR/2.");
+        : asset is { } counts ? typed.Of(counts, session.InMinorUnits)
+        : typed.OfAnyAsset(session.InMinorUnits)
+            ?? throw CliException.Usage($"'{typed}' needs --asset, such as --asset EUR/2. For all assets, use --minor-units.");
 }

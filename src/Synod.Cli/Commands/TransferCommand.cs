@@ -31,7 +31,7 @@ internal static class TransferCommand
             options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, pastLimits,
             reference, metadata,
         };
-        foreach (var option in amount.Options.Concat(terms.Options).Append(preview))
+        foreach (var option in amount.Options.Concat(terms.Options).Append(preview).Append(options.MinorUnits))
         {
             command.Options.Add(option);
         }
@@ -66,11 +66,7 @@ internal static class TransferCommand
                 Formulas = formulas,
             };
             transaction = await terms.AddToAsync(transaction, session, assets);
-            var code = session.Get(preview)
-                ? await PreviewAsync(session, transaction)
-                : await SubmitAsync(session, assets, transaction, amount.TypedIn(session));
-            await assets.WarnIfMinorAsync(amount.TypedIn(session), transaction.Transfers);
-            return code;
+            return session.Get(preview) ? await PreviewAsync(session, transaction) : await SubmitAsync(session, assets, transaction);
         });
     }
 
@@ -85,10 +81,8 @@ internal static class TransferCommand
         return await BatchCommand.ShowAsync(session, await preview.IncludingFailures());
     }
 
-    private static async Task<ExitCode> SubmitAsync(
-        CommandSession session, AccountAssets assets, SubmitTransaction transaction, TypedAmount[] typed)
+    private static async Task<ExitCode> SubmitAsync(CommandSession session, AccountAssets assets, SubmitTransaction transaction)
     {
-        await assets.ConfirmIfMinorAsync(typed, () => Task.FromResult(transaction.Transfers));
         var written = await session.Client.SubmitAsync(session.Ledger, transaction, session.Cancel);
         await TransactionCommands.ShowAsync(session, assets, written.Value, written.IsNew);
         return ExitCode.Ok;
@@ -120,8 +114,7 @@ internal static class TransferCommand
 /// </summary>
 internal sealed class TransferAmount
 {
-    private readonly Option<TypedAmount[]> _amount =
-        AmountsOption.Create("--amount", "The amount: 2500 in minor units, 25.00 or 25USD in major units.", 1);
+    private readonly Option<TypedAmount[]> _amount = AmountsOption.Create("--amount", "The amount, such as 25.00 or 25USD.", 1);
 
     private readonly Option<(ulong Share, ulong Parts)?> _share = Parsed.Option<(ulong Share, ulong Parts)?>(
         "--share", "N|N/M", "Instead of --amount: transfer this multiple of an account's free balance, rounded down.",
@@ -135,9 +128,6 @@ internal sealed class TransferAmount
 
     /// <summary>Its options.</summary>
     public IEnumerable<Option> Options => [_amount, _share, _of, _atMost];
-
-    /// <summary>The amount or its maximum, as it was typed.</summary>
-    public TypedAmount[] TypedIn(CommandSession session) => [.. session.Get(_amount) ?? [], .. session.Get(_atMost) ?? []];
 
     /// <summary>Reads the amount. A computed amount is 0, and has a formula.</summary>
     /// <param name="debit">The account that is debited.</param>
@@ -165,19 +155,18 @@ internal sealed class TransferAmount
 
         if (amount is not null)
         {
-            return (await MinorAsync(amount), null);
+            return (await assets.AmountOfAsync(amount, debit), null);
         }
 
         var (share, parts) = session.Get(_share) ?? (1, 1);
-        var formula = new Formula(0, share, parts, session.Get(_of) ?? debit, most is null ? null : await MinorAsync(most))
+        Amount? limit = most is null ? null : await assets.AmountOfAsync(most, debit);
+        var formula = new Formula(0, share, parts, session.Get(_of) ?? debit, limit)
         {
             Omitted = session.Get(_of) is null ? FormulaOmission.Account : FormulaOmission.None,
         };
         return (Amount.Zero, new ValueList<Formula>([formula]));
 
         TypedAmount? One(Option<TypedAmount[]> option) => session.Get(option) is [var typed, ..] ? typed : null;
-
-        async Task<Amount> MinorAsync(TypedAmount typed) => typed.Minor ?? typed.Of(await assets.OfAsync(debit, session.Cancel));
     }
 }
 
@@ -235,6 +224,6 @@ internal sealed class TransferTerms
         return transaction != plain && CommandSyntax.Problem(transaction) is { } problem ? throw CliException.Usage(problem) : transaction;
 
         async Task<Amount?> MinorAsync(TypedAmount? typed, AccountId account) =>
-            typed is null ? null : typed.Minor ?? typed.Of(await assets.OfAsync(account, session.Cancel));
+            typed is null ? null : await assets.AmountOfAsync(typed, account);
     }
 }

@@ -16,7 +16,7 @@ internal static class WatchCommand
             text => text, () => SynodClient.Now);
         var command = new Command("watch", "Stream a ledger's events until Ctrl-C. With --json, print one event per line.")
         {
-            prefix, options.Ledger, kinds, after, balances.Balances, balances.Crosses,
+            prefix, options.Ledger, kinds, after, balances.Balances, balances.Crosses, options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -26,7 +26,7 @@ internal static class WatchCommand
                 Prefix = session.Get(prefix),
                 Types = EventKindOption.TypesOf(session.Get(kinds)) ?? [],
                 Balances = session.Get(balances.Balances),
-                Crosses = session.Get(balances.Crosses),
+                Crosses = await balances.ThresholdAsync(session, session.Get(prefix)),
             };
             var cursor = session.Get(after) is var given && given == SynodClient.Start ? null : given;
             var progress = session.Host.IsInteractive && cursor != SynodClient.Now

@@ -31,7 +31,7 @@ internal static class WebhookCommands
         var receipts = new Option<bool>("--receipts") { Description = "Include transaction receipts in events." };
         var command = new Command("create", "Create a webhook for future events. Its secret is shown only once.")
         {
-            name, options.Ledger, url, prefix, kinds, receipts, balances.Balances, balances.Crosses,
+            name, options.Ledger, url, prefix, kinds, receipts, balances.Balances, balances.Crosses, options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -41,7 +41,7 @@ internal static class WebhookCommands
                 Types = EventKindOption.TypesOf(session.Get(kinds)) ?? [],
                 Receipts = session.Get(receipts),
                 Balances = session.Get(balances.Balances),
-                Crosses = session.Get(balances.Crosses),
+                Crosses = await balances.ThresholdAsync(session, session.Get(prefix)),
             };
             var written = await session.Client.CreateWebhookAsync(session.Ledger, webhook, session.Cancel);
             Print(session, written.Value);

@@ -17,9 +17,6 @@ public sealed record CliHost
     /// <summary>The answers of a person at a terminal; null in a script, which is asked nothing.</summary>
     public TextReader? In { get; init; }
 
-    /// <summary>True if a script may run the command or read its output, even if a person could answer on <see cref="In"/>.</summary>
-    internal bool IsScript { get; init; }
-
     /// <summary>Columns that a table on <see cref="Out"/> may take.</summary>
     public int Width { get; init; } = 120;
 

@@ -156,7 +156,16 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
     /// <summary>The ledger that was named on the command line itself; null if none was.</summary>
     public LedgerName? NamedLedger => OrNull(options.NamedLedger);
 
-    public string? ApiKey => Get(options.ApiKey) is { Length: > 0 } key ? key : null;
+    public bool InMinorUnits => Get(options.MinorUnits);
+
+    /// <summary>The API key; null for none. The option's parser does not check it, since its refusal would print the secret.</summary>
+    public string? ApiKey => Get(options.ApiKey) switch
+    {
+        null or "" => null,
+        var key when SynodClientOptions.CanBeKey(key) => key,
+        _ => throw CliException.Usage(
+            $"The API key has a character that no key has, such as a space within it. Check --api-key and {CommonOptions.ApiKeyVariable}."),
+    };
 
     /// <summary>The given <c>--server</c> after a space, or nothing. An advised command without it would reach another service.</summary>
     public string ServerArgument =>

@@ -24,7 +24,7 @@ internal sealed class CommonOptions
         NamedLedger = Parsed.Option("--ledger", "NAME", "The ledger name.", LedgerName.Parse);
         ApiKey = Parsed.Option(
             "--api-key", "KEY", $"The API key. Default: ${ApiKeyVariable}, which keeps the key out of the process list.",
-            text => text, () => host.Environment(ApiKeyVariable));
+            text => text.Trim(), () => host.Environment(ApiKeyVariable));
         Timeout = Parsed.Option(
             "--timeout", "SECONDS", "How long to retry a request that gets no response. Default: 60.", ParseTimeout,
             () => "60");
@@ -39,6 +39,11 @@ internal sealed class CommonOptions
     {
         Description = "Print only JSON on standard output.",
         Recursive = true,
+    };
+
+    public Option<bool> MinorUnits { get; } = new("--minor-units")
+    {
+        Description = "All amounts are whole numbers of minor units, as in the API: 2500 for 25.00 of USD/2.",
     };
 
     public Option<Uri[]> Server { get; }

@@ -65,7 +65,7 @@ internal static class Texts
         return accounts.Count > MaxShown ? $"{shown} and {Number(accounts.Count - MaxShown)} more" : shown;
     }
 
-    /// <summary>A transfer in words. Digits alone are minor units, as they are in typed input.</summary>
+    /// <summary>A transfer in words. Without an asset, its amount is in minor units.</summary>
     public static string Of(Transfer transfer, Asset? asset = null)
     {
         var amount = asset is { } known ? Money(transfer.Amount, known) : transfer.Amount.ToString();

@@ -3,13 +3,12 @@ using System.CommandLine;
 namespace Synod.Cli;
 
 /// <summary>
-/// An amount as a person types it. Digits alone are minor units, as everywhere in the API. A decimal point or a currency means major
-/// units, and then the account's asset says how many minor units that is: <c>2500</c>, <c>25.00</c> and <c>25 USD</c> are the same of
-/// <c>USD/2</c>.
+/// An amount as a person types it: in major units, such as <c>25.00</c> or <c>25 USD</c>. Digits alone could also mean minor units, as in
+/// the API. So for an asset with decimals, they are an amount only with <c>--minor-units</c>.
 /// </summary>
 internal sealed record TypedAmount
 {
-    private const string Rule = "Write 25.00 or 25USD for major units, or 2500 for minor units.";
+    private const string Rule = "Write 25.00 or 25USD, or 2500 with --minor-units.";
 
     private readonly string _text;
     private readonly string _whole;
@@ -24,11 +23,11 @@ internal sealed record TypedAmount
         _currency = currency;
     }
 
-    /// <summary>The amount if it was typed in minor units; null if an asset is needed to know it.</summary>
-    public Amount? Minor { get; private init; }
-
     /// <summary>True for zero, in any asset.</summary>
     public bool IsZero => (_whole + _fraction).All(digit => digit == '0');
+
+    // Null if the amount has a decimal point or a currency.
+    private Amount? DigitsAlone { get; init; }
 
     /// <summary>Reads an amount.</summary>
     /// <exception cref="FormatException">The text is not an amount; the message says why.</exception>
@@ -62,17 +61,39 @@ internal sealed record TypedAmount
 
         return new TypedAmount(text, whole, fraction, currency)
         {
-            Minor = point < 0 && currency.Length == 0 ? Amount.Parse(number) : null,
+            DigitsAlone = point < 0 && currency.Length == 0 ? Amount.Parse(number) : null,
         };
     }
 
-    /// <summary>The amount in minor units of an asset.</summary>
-    /// <exception cref="CliException">It is in another currency, or cannot be expressed in this one.</exception>
-    public Amount Of(Asset asset)
+    /// <summary>The amount in minor units; null if it depends on the asset.</summary>
+    /// <param name="inMinorUnits">True with <c>--minor-units</c>.</param>
+    /// <exception cref="CliException">It is in major units, despite <c>--minor-units</c>.</exception>
+    public Amount? OfAnyAsset(bool inMinorUnits)
     {
-        if (Minor is { } minor)
+        if (inMinorUnits)
+        {
+            return DigitsAlone
+                ?? throw CliException.Usage($"'{_text}' is in major units. Leave out --minor-units, or write all amounts as digits alone.");
+        }
+
+        return IsZero ? DigitsAlone : null;
+    }
+
+    /// <summary>The amount in minor units of an asset.</summary>
+    /// <exception cref="CliException">It is ambiguous, is in another currency, or cannot be expressed in this one.</exception>
+    public Amount Of(Asset asset, bool inMinorUnits)
+    {
+        if (OfAnyAsset(inMinorUnits) is { } minor)
         {
             return minor;
+        }
+
+        if (DigitsAlone is { } number && asset.Scale > 0)
+        {
+            throw CliException.Usage(
+                $"'{_text}' has no decimal point, so it could mean major or minor units of {asset}. "
+                + $"Write {_text}.{new string('0', asset.Scale)} or {asset.ToMajor(number.Value)}. "
+                + $"With --minor-units, {_text} means {Texts.Money(number, asset)}.");
         }
 
         if (_currency.Length > 0 && !asset.Value.StartsWith(_currency + "/", StringComparison.Ordinal))
@@ -90,30 +111,6 @@ internal sealed record TypedAmount
             ? amount
             : throw CliException.Usage($"'{_text}' is too large: the maximum is 2^128 - 1 minor units of {asset}.");
     }
-
-    /// <summary>The amount as <see cref="Of(Asset)"/>, with the warning of <see cref="WarnIfMinor"/>.</summary>
-    public Amount Of(Asset asset, CommandOutput output)
-    {
-        WarnIfMinor(asset, output);
-        return Of(asset);
-    }
-
-    /// <summary>Warns if the amount was typed as digits alone, which people often mean as major units.</summary>
-    public void WarnIfMinor(Asset asset, CommandOutput output)
-    {
-        if (AmbiguityIn(asset) is { } ambiguity)
-        {
-            output.Note($"Warning: {ambiguity}");
-        }
-    }
-
-    /// <summary>Explains an amount that could be meant as major units; null for any other.</summary>
-    /// <param name="asset">Its asset; null if that is not known.</param>
-    public string? AmbiguityIn(Asset? asset) =>
-        Minor is not { IsZero: false } minor || asset?.Scale == 0 ? null
-        : asset is not { } known ? $"{_text} has no decimal point, so it means minor units, such as cents."
-        : $"{_text} has no decimal point, so it means minor units: {Texts.Money(minor, known)}. "
-            + $"For {_text} {Currencies.CodeOf(known)}, write {_text}.{new string('0', known.Scale)}.";
 
     /// <inheritdoc/>
     public override string ToString() => _text;

@@ -11,7 +11,22 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
 {
     private const int MaxDays = 36_500;
 
+    // The year comes first, since 03.04.2025 is in April for some people and in March for others.
+    private static readonly string[] DayFormats = ["yyyy-M-d", "yyyy/M/d", "yyyy.M.d"];
+
+    private static readonly string[] LocalFormats =
+    [
+        .. from day in DayFormats
+           from clock in new[] { "'T'H:mm", " H:mm", "'T'H:mm:ss.FFFFFFF", " H:mm:ss.FFFFFFF" }
+           select day + clock,
+    ];
+
+    private static readonly string[] OffsetFormats = [.. LocalFormats.SelectMany(local => new[] { local + "K", local + " K" })];
+
     private int? DaysAhead { get; init; }
+
+    // True if the moment was read as UTC only because the text has no offset.
+    private bool LacksOffset { get; init; }
 
     /// <summary><c>--effective DATE</c></summary>
     public static Option<TypedDate?> EffectiveOption() => Parsed.Option<TypedDate?>(
@@ -32,13 +47,30 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
     public static Option<TypedDate?> AtOption() => Parsed.Option<TypedDate?>(
         "--at", "DATE", "Read as of an RFC 3339 time, or the start of a day, month, quarter or year. Default: now.", Parse);
 
-    public static TypedDate Parse(string text) => LedgerCalendar.OfUtc.TryParse(text, out _) ? new TypedDate(text, null)
-        : !TryParseMoment(text, out var moment)
-            ? throw new FormatException("Use a date such as 2026-01-31T12:00:00Z, 2026-01-31, 2026-01, 2026-Q1 or 2026, from 1970 on.")
-        : text.Contains(':', StringComparison.Ordinal) ? new TypedDate(text, moment)
+    /// <exception cref="FormatException">The text is not a date that begins with the year, or is before 1970.</exception>
+    public static TypedDate Parse(string text)
+    {
+        if (LedgerCalendar.OfUtc.TryParse(text, out _))
+        {
+            return new TypedDate(text, null);
+        }
 
-        // A day in another spelling, such as 2026/1/31.
-        : new TypedDate(LedgerCalendar.OfUtc.DayOf(moment).ToString("O", CultureInfo.InvariantCulture), null);
+        if (Read(text, DayFormats) is { } day)
+        {
+            return new TypedDate(day.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture), null);
+        }
+
+        if (Read(text, LocalFormats) is { } local)
+        {
+            return new TypedDate(text, Timestamp.From(local)) { LacksOffset = true };
+        }
+
+        var time = Rfc3339.TryParse(text, out var exact) ? exact : Read(text, OffsetFormats);
+        return time >= DateTimeOffset.UnixEpoch
+            ? new TypedDate(text, Timestamp.From(time.Value))
+            : throw new FormatException(
+                "Use a date such as 2026-01-31T12:00:00Z, 2026-01-31, 2026-01, 2026-Q1 or 2026: the year comes first, from 1970 on.");
+    }
 
     /// <summary>Also reads <c>30d</c>: the end of the 30th day after today. A retry on the same day thus sends the same expiry.</summary>
     public static TypedDate ParseExpiry(string text) => text is not [.. var digits, 'd'] ? Parse(text)
@@ -53,12 +85,17 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
     /// <summary>When this date begins in a ledger.</summary>
     public async ValueTask<Timestamp> InAsync(CommandSession session, LedgerName ledger)
     {
-        if (Moment is { } moment)
+        if (!LacksOffset && Moment is { } moment)
         {
             return moment;
         }
 
         var calendar = CalendarOf(await session.Client.ReadLedgerAsync(ledger, session.Cancel));
+        if (Moment is { } utc)
+        {
+            return calendar.TimeZone is LedgerCalendar.Utc or "Etc/UTC" ? utc : throw AmbiguityIn(calendar, utc);
+        }
+
         var period = DaysAhead is { } days
             ? calendar.DayOf(Timestamp.From(session.Host.Clock.GetUtcNow())).AddDays(days + 1).ToString("O", CultureInfo.InvariantCulture)
             : Text;
@@ -73,13 +110,20 @@ internal sealed record TypedDate(string Text, Timestamp? Moment)
         ? calendar
         : throw CliException.Usage($"This version does not know the ledger's time zone, {ledger.TimeZone}. Upgrade synod.");
 
-    // Without an offset it is in UTC.
-    private static bool TryParseMoment(string text, out Timestamp time)
+    private static DateTimeOffset? Read(string text, string[] formats) =>
+        DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        && time >= DateTimeOffset.UnixEpoch
+            ? time
+            : null;
+
+    private CliException AmbiguityIn(LedgerCalendar calendar, Timestamp asUtc)
     {
-        var isRead = Rfc3339.TryParse(text, out var read)
-            || DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out read);
-        time = Timestamp.From(read);
-        return isRead && read >= DateTimeOffset.UnixEpoch;
+        const string Clock = "yyyy-MM-dd'T'HH:mm:ss.FFFFFF";
+        var typed = asUtc.ToDateTimeOffset();
+        _ = calendar.TryFind(typed.DateTime, out var inZone);
+        var local = calendar.ToLocal(inZone).ToString(Clock + "zzz", CultureInfo.InvariantCulture);
+        var utc = typed.ToString(Clock + "'Z'", CultureInfo.InvariantCulture);
+        return CliException.Usage($"'{Text}' has no offset. Write {local} for the ledger's zone, {calendar.TimeZone}, or {utc} for UTC.");
     }
 }
 

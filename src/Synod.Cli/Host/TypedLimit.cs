@@ -51,15 +51,15 @@ internal sealed record TypedLimit(LimitPeriod Per)
         + (limit.WarnAtPercent is { } percent ? $",warn={percent}" : "");
 
     /// <summary>Replaces the parts of a limit that are named here, and keeps the others.</summary>
-    public DebitLimit ApplyTo(DebitLimit limit, Asset asset, CommandOutput output) => limit with
+    public DebitLimit ApplyTo(DebitLimit limit, Asset asset, bool inMinorUnits) => limit with
     {
-        Amount = Amount?.Of(asset, output) ?? limit.Amount,
+        Amount = Amount?.Of(asset, inMinorUnits) ?? limit.Amount,
         StartDay = StartDay ?? limit.StartDay,
         WarnAtPercent = NamesWarning ? WarnAtPercent : limit.WarnAtPercent,
     };
 
     /// <summary>The same change, for many accounts of one asset.</summary>
-    public LimitChange ToChange(Asset asset, CommandOutput output) => new(Per, Amount?.Of(asset, output))
+    public LimitChange ToChange(Asset asset, bool inMinorUnits) => new(Per, Amount?.Of(asset, inMinorUnits))
     {
         StartDay = StartDay,
         WarnAtPercent = NamesWarning ? WarnAtPercent ?? 0 : null,

@@ -80,7 +80,7 @@ public sealed class AcceptorCommandTests : IDisposable
         var added = await CliRun.Of($"acceptors add --at {_scratch["copy"]} --at {_scratch["copy"]} --data {_scratch["copy"]} --json");
 
         Assert.Equal(["1 ready", "2 ready", "3 ready"], StatesOf(added));
-        Assert.Equal(ExitCode.Ok, (await copy.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id t-2")).Code);
+        Assert.Equal(ExitCode.Ok, (await copy.RunAsync("transfer --debit cash --credit customers:42 --amount 0.01 --id t-2")).Code);
         await CliRun.AssertAuditAsync(_scratch["copy"]);
     }
 

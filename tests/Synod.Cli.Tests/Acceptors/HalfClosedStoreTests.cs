@@ -6,7 +6,7 @@ public sealed class HalfClosedStoreTests : IAsyncLifetime, IDisposable
     private const string Close = "ledger close bank --before 2025-02-01T00:00:00Z";
 
     private static readonly string Cash = TwoShards.On(0, "cash").Value, Shop = TwoShards.On(1, "shop").Value;
-    private static readonly string Pay = $"transfer --debit {Cash} --credit {Shop} --amount 2500";
+    private static readonly string Pay = $"transfer --debit {Cash} --credit {Shop} --amount 2500 --minor-units";
     private static readonly string PayInJanuary = $"{Pay} --id late --effective 2025-01-31T00:00:00Z";
 
     private readonly Scratch _directory = new();

@@ -91,7 +91,7 @@ public sealed class RepairTests : IDisposable
     {
         await using var server = await StartAsync(acceptors: 1);
         const int Gift = Large + 11;
-        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id gift --metadata note=flowers");
+        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id gift --metadata note=flowers");
         await OkAsync("backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere");
         await OkAsync("restore", _scratch["backup"], "--data", _scratch["copy"]);
         await using var copy = await RunningServer.StartCopyAsync(_scratch["copy"]);
@@ -217,7 +217,7 @@ public sealed class RepairTests : IDisposable
     {
         for (var i = 0; i < count; i++)
         {
-            var payment = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id {name}-{i}");
+            var payment = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --minor-units --id {name}-{i}");
             Assert.Equal(ExitCode.Ok, payment.Code);
         }
     }

@@ -46,7 +46,7 @@ internal sealed class Books : IDisposable
         await RunAsync(url, "account", "open", "cash", "--asset", "USD/2", "--normal-side", "debit", "--overdraft", "unlimited");
         await RunAsync(url, "account", "open", "ada", "--asset", "USD/2");
         var id = $"payment-{_payments.Count}";
-        await RunAsync(url, "transfer", "--debit", "cash", "--credit", "ada", "--amount", "1", "--id", id);
+        await RunAsync(url, "transfer", "--debit", "cash", "--credit", "ada", "--amount", "0.01", "--id", id);
 
         var checkpoint = (await SendAsync(HttpMethod.Get, $"{url}/v1/ledgers/bank/shards/0/checkpoint", Site.AdminKey)).Body.Split('\n');
         var place = (Origin: checkpoint[0], Size: checkpoint[1]);

@@ -20,7 +20,7 @@ public sealed class DirectoryAuditTests : IDisposable
         await server.OpenBankAsync();
 
         var running = await CliRun.Of(["audit", Data, "--json"]);
-        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id t-2");
+        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id t-2");
         await server.StopAsync();
         await server.DisposeAsync();
         var stopped = await CliRun.Of(["audit", Data, "--json"]);

@@ -43,7 +43,7 @@ public sealed class ReleasedStoreTests : IDisposable
             var accounts = shown.Json.GetProperty("accounts").EnumerateArray();
             Assert.Equal(released, accounts.ToDictionary(a => $"{a.GetProperty("id")}", a => $"{a.GetProperty("balance")}"));
 
-            await OkAsync(server.RunAsync("transfer --debit cash --credit customers:ada --amount 7 --id today"));
+            await OkAsync(server.RunAsync("transfer --debit cash --credit customers:ada --amount 7 --minor-units --id today"));
             var paid = await OkAsync(server.RunAsync("account show customers:ada --json"));
             Assert.Equal($"{ada + 7}", paid.Json.GetProperty("balance").GetString());
             foreach (var id in new[] { "t-several", "today" })

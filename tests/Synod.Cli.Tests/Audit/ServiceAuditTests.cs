@@ -28,8 +28,8 @@ public sealed class ServiceAuditTests : IAsyncLifetime, IDisposable
         // Between the reads of shards 0 and 1, shard 0 decides a transaction that shard 1 then names, and adds more blocks.
         var handler = new BeforeRequest("/shards/1/checkpoint", async () =>
         {
-            await DoAsync($"transfer --debit {Ada} --credit {Bob} --amount 1 --id across");
-            await DoAsync($"transfer --debit {Bob} --credit {Ada} --amount 1 --id back");
+            await DoAsync($"transfer --debit {Ada} --credit {Bob} --amount 1 --minor-units --id across");
+            await DoAsync($"transfer --debit {Bob} --credit {Ada} --amount 1 --minor-units --id back");
             await DoAsync($"account open {On(0, "eve")} --asset USD/2");
         });
 

@@ -82,7 +82,7 @@ public abstract class BackedUpBank : IAsyncLifetime
         {
             Expect(await copy.RunAsync($"transaction show p{payment}"));
             Expect(await copy.RunAsync($"transaction show p{payment + 1}"), ExitCode.Refused);
-            Expect(await copy.RunAsync("transfer --debit a0 --credit a1 --amount 1 --id new"));
+            Expect(await copy.RunAsync("transfer --debit a0 --credit a1 --amount 1 --minor-units --id new"));
             await copy.StopAsync();
         }
 

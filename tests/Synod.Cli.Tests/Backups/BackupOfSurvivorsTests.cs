@@ -163,8 +163,8 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         {
             foreach (var line in (string[])
                 ["ledger create bank --shards 2", $"account open {cash} --asset USD/2 --overdraft unlimited",
-                $"account open {ada} --asset USD/2", $"transfer --debit {cash} --credit {ada} --amount 1 --id whole",
-                $"transfer --debit {cash} --credit {ada} --amount 2 --id half"])
+                $"account open {ada} --asset USD/2", $"transfer --debit {cash} --credit {ada} --amount 1 --minor-units --id whole",
+                $"transfer --debit {cash} --credit {ada} --amount 2 --minor-units --id half"])
             {
                 Assert.Equal(ExitCode.Ok, (await server.RunAsync(line)).Code);
             }
@@ -201,7 +201,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
         PlainBackup.Unlock(copy);
         await using var again = await RunningServer.StartCopyAsync(copy);
         Assert.Equal(ExitCode.Ok, (await again.RunAsync("transaction show whole")).Code);
-        Assert.Equal(ExitCode.Ok, (await again.RunAsync($"transfer --debit {cash} --credit {ada} --amount 2 --id half")).Code);
+        Assert.Equal(ExitCode.Ok, (await again.RunAsync($"transfer --debit {cash} --credit {ada} --amount 0.02 --id half")).Code);
         Assert.Contains("0.03", (await again.RunAsync($"account show {ada}")).Out, StringComparison.Ordinal);
         await CliRun.AssertAuditAsync(again.Url);
     }
@@ -231,7 +231,7 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     {
         foreach (var id in ids)
         {
-            Assert.Equal(ExitCode.Ok, (await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id {id}")).Code);
+            Assert.Equal(ExitCode.Ok, (await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 0.01 --id {id}")).Code);
         }
     }
 

@@ -22,12 +22,12 @@ public sealed class BackupTests : IDisposable
         await using (var server = await RunningServer.StartAsync(Data))
         {
             await server.OpenBankAsync();
-            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 7 --id first");
+            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 7 --minor-units --id first");
             Assert.Equal(ExitCode.Ok, (await server.RunAsync("receipt", "get", "first", "-o", receipt)).Code);
             using var http = new HttpClient();
             await File.WriteAllTextAsync(vkey, await http.GetStringAsync(server.Url + "/v1/ledgers/bank/key"));
             await BackUpAsync(copied: null, "--data", Data);
-            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id second");
+            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id second");
             await BackUpAsync(copied: 1, "--data", Data);
             await server.StopAsync();
         }
@@ -37,7 +37,7 @@ public sealed class BackupTests : IDisposable
         await using (var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, Key, acceptors: 3))
         {
             await AssertKnowsAsync(server, "first", "second");
-            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id third");
+            await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id third");
             Assert.Null(await LastBackupAsync(server));
             await BackUpAsync(copied: 1, "--store", tables.ConnectionString);
             Assert.NotNull(await LastBackupAsync(server));
@@ -90,8 +90,8 @@ public sealed class BackupTests : IDisposable
         foreach (var line in (string[])
             ["ledger create wide --shards 3", "account open n1 --asset USD/2 --overdraft unlimited --ledger wide",
             "account open n2 --asset USD/2 --ledger wide", "account open n3 --asset USD/2 --ledger wide",
-            "transfer --debit n1 --credit n2 --amount 1 --id t-2 --ledger wide",
-            "transfer --debit n1 --credit n3 --amount 1 --id t-3 --ledger wide"])
+            "transfer --debit n1 --credit n2 --amount 1 --minor-units --id t-2 --ledger wide",
+            "transfer --debit n1 --credit n3 --amount 1 --minor-units --id t-3 --ledger wide"])
         {
             Assert.Equal(ExitCode.Ok, (await original.RunAsync(line)).Code);
         }
@@ -105,7 +105,7 @@ public sealed class BackupTests : IDisposable
         foreach (var (server, id) in (ValueTuple<RunningServer, string>[])[(original, "here"), (second, "there")])
         {
             await AssertKnowsAsync(server, "t-1");
-            Assert.Equal(ExitCode.Ok, (await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id {id}")).Code);
+            Assert.Equal(ExitCode.Ok, (await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 0.01 --id {id}")).Code);
             foreach (var (ledger, receipt) in (ValueTuple<string, string>[])
                 [("bank", "t-1"), ("bank", id), ("wide", "t-2"), ("wide", "t-3")])
             {

@@ -148,7 +148,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             ops = await CreateKeyAsync(server.Url, $"ops --may administer {store}");
             await Eventually.TrueAsync(async () => (await TryAsync(server.Url, "ledger list")).Code != ExitCode.Ok);
             tenant = await CreateKeyAsync(server.Url, "zacharias --may bank/write --rate 100", ops);
-            await RunAsync(server.Url, "transfer --debit a0 --credit a1 --amount 1 --id paid", tenant);
+            await RunAsync(server.Url, "transfer --debit a0 --credit a1 --amount 1 --minor-units --id paid", tenant);
             await RunAsync(server.Url, "account open eve --asset USD/2 --metadata name=Menabrea --ledger shop", ops);
             await RunAsync("", $"backup {store} -o {backup}");
             string[] names = ["Lovelace", "zacharias", "Menabrea"];

@@ -9,7 +9,7 @@ namespace Synod.Cli.Tests;
 /// <summary><c>--max-format</c> of a server, a read replica and a restore (docs/operate/upgrades.md).</summary>
 public sealed class MaxFormatTests : IDisposable
 {
-    private const string Grant = "transfer --debit a0 --credit holder --amount 5 --id grant --expires-at 2200-01-01";
+    private const string Grant = "transfer --debit a0 --credit holder --amount 5 --minor-units --id grant --expires-at 2200-01-01";
     private const string OpenHolder = "account open holder --asset USD/2";
 
     private readonly Scratch _scratch = new();
@@ -132,7 +132,7 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(server.Url, OpenHolder);
         await RunAsync(server.Url, $"account open {last} --asset USD/2");
         await RunAsync(server.Url, $"account change {last} --status closed");
-        await RunAsync(server.Url, "transfer --debit a0 --credit holder --amount 5 --id top-up");
+        await RunAsync(server.Url, "transfer --debit a0 --credit holder --amount 5 --minor-units --id top-up");
 
         object[] transfers = [new { debit = "holder", credit = "a1" }, new { debit = last, credit = "a1" }];
         await SendAsync(HttpMethod.Post, server.Url + "/v1/ledgers/bank/transactions", new { id = "job", total = "3", transfers });
@@ -152,8 +152,8 @@ public sealed class MaxFormatTests : IDisposable
         await OpenBankAsync(source.Url, shards: 1, _scratch["trust"]);
         string[] life =
         [
-            OpenHolder, Grant, "transfer --debit holder --credit a1 --amount 4 --id use", "grant change grant --expires-at 2201-01-01",
-            "transaction reverse grant --id dispute --amounts 3 --past-overdraft",
+            OpenHolder, Grant, "transfer --debit holder --credit a1 --amount 0.04 --id use", "grant change grant --expires-at 2201-01-01",
+            "transaction reverse grant --id dispute --amounts 3 --minor-units --past-overdraft",
         ];
         foreach (var line in life)
         {

@@ -62,7 +62,7 @@ public sealed class RestoreDrillTests : IDisposable
         RunningServer.StartAsync(new ServerOptions(data, "http://127.0.0.1:0") { FirstKey = AccessKey.HashOf(First) });
 
     private static Task<CliRun> PayAsync(RunningServer server, string key) =>
-        server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id {Guid.NewGuid():N} --api-key {key}");
+        server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --minor-units --id {Guid.NewGuid():N} --api-key {key}");
 
     private static CliRun Ok(CliRun run)
     {

@@ -42,7 +42,7 @@ public sealed class SleepingBackupTests : IDisposable
     {
         await using var server = await StartAsync("account open ada --asset USD/2");
         await RunAsync(server, BackUp);
-        await RunAsync(server, "transfer --debit cash --credit ada --amount 7 --id the-rent");
+        await RunAsync(server, "transfer --debit cash --credit ada --amount 7 --minor-units --id the-rent");
         await WaitForSleepAsync(server);
         await server.StopAsync();
         Execute(_files.Data, damage);
@@ -75,7 +75,7 @@ public sealed class SleepingBackupTests : IDisposable
     [InlineData(" --max-format 11", 11)]
     public async Task A_restore_writes_heads_and_timers_in_the_newest_format_that_its_limit_allows(string limit, int format)
     {
-        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 1 --id hold --pending 7d", 11);
+        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 0.01 --id hold --pending 7d", 11);
         await RunAsync(server, BackUp);
 
         await RunAsync(server, $"restore {_files["backup"]} --data {_files["copy"]}{limit}");
@@ -100,7 +100,7 @@ public sealed class SleepingBackupTests : IDisposable
         {
             await Following.OpenBankAsync(source.Url, shards: 1, _files["trust"]);
             await RunAsync(source, "account open holder --asset USD/2");
-            await RunAsync(source, "transfer --debit a0 --credit holder --amount 5 --id grant --expires-at 2200-01-01");
+            await RunAsync(source, "transfer --debit a0 --credit holder --amount 5 --minor-units --id grant --expires-at 2200-01-01");
             await using var replica = await RunningServer.StartFollowerAsync(
                 _files["copy"], _files["trust"], new FollowedService(new Uri(source.Url)));
             await Following.CaughtUpAsync(replica.Url, source.Url);

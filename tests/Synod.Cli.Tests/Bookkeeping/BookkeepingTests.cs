@@ -173,7 +173,7 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
     [Fact]
     public async Task Every_form_of_a_list_shows_when_a_transaction_is_posted()
     {
-        await books.RunAsync("transfer --debit bank --credit shop --amount 1 --id later --post-at 2099-01-02");
+        await books.RunAsync("transfer --debit bank --credit shop --amount 1 --minor-units --id later --post-at 2099-01-02");
 
         await books.RunAsync("transaction list --status pending", 0, "posts at", "2099-01-02");
         await books.RunAsync("transaction list --status pending --csv", 0, ",postAt", ",2099-01-02T");

@@ -38,7 +38,7 @@ public sealed class ChartAcrossShardsTests : IAsyncLifetime, IDisposable
     {
         for (var i = 0; i < 8; i++)
         {
-            var run = await TryAsync(_server.Url, $"transfer --id t-{i} --debit a{i} --credit new: --amount 1");
+            var run = await TryAsync(_server.Url, $"transfer --id t-{i} --debit a{i} --credit new: --amount 1 --minor-units");
             Assert.Contains("empty part", run.Error, StringComparison.Ordinal);
         }
     }

@@ -158,7 +158,7 @@ public sealed class LimitCommandTests : IAsyncLifetime, IDisposable
     {
         const string Limit = "account change cash --set-limit day=100.00";
         using var error = new StringWriter();
-        var host = new CliHost { Out = TextWriter.Null, Error = error, IsScript = true, Environment = _ => null };
+        var host = new CliHost { Out = TextWriter.Null, Error = error, Environment = _ => null };
 
         var code = await SynodCli.RunAsync(CliRun.Split($"{Limit} --ledger bank --server {_app.Url}"), host);
 

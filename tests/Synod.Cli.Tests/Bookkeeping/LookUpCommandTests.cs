@@ -12,8 +12,8 @@ public sealed class LookUpCommandTests : IDisposable
     {
         await using var server = await RunningServer.StartAsync(_directory["data"]);
         await server.OpenBankAsync();
-        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 700 --id first --effective 2025-01-31");
-        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 50 --id second --effective 2025-03-01");
+        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 700 --minor-units --id first --effective 2025-01-31");
+        await server.RunAsync("transfer --debit cash --credit customers:42 --amount 50 --minor-units --id second --effective 2025-03-01");
 
         Assert.Matches(
             @"2025-03 +0\.00 USD +0\.50 USD +7\.50 USD *\r?\n +2025-01 +0\.00 USD +7\.00 USD +7\.00 USD",

@@ -99,12 +99,12 @@ public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(Transfer + "--amount 1 --bound a=5", "", ExitCode.Usage, "Use a bound such as")]
-    [InlineData(Transfer + "--amount 1 --bound c=1..", "", ExitCode.Usage, "an account of the transaction")]
+    [InlineData(Transfer + "--amount 1 --minor-units --bound a=5", "", ExitCode.Usage, "Use a bound such as")]
+    [InlineData(Transfer + "--amount 1 --minor-units --bound c=1..", "", ExitCode.Usage, "an account of the transaction")]
     [InlineData(Transfer + "--share 1 --debit-first c", "", ExitCode.Usage, "needs --amount")]
-    [InlineData(Transfer + "--amount 1 --pending 5 --post-at 2099", "", ExitCode.Usage, "not both")]
-    [InlineData(Transfer + "--amount 1 --preview", "", ExitCode.Refused, "account-not-found")]
-    [InlineData("transaction post t --total 1 --amounts 1", "", ExitCode.Usage, "not both")]
+    [InlineData(Transfer + "--amount 1 --minor-units --pending 5 --post-at 2099", "", ExitCode.Usage, "not both")]
+    [InlineData(Transfer + "--amount 1 --minor-units --preview", "", ExitCode.Refused, "account-not-found")]
+    [InlineData("transaction post t --total 1 --amounts 1 --minor-units", "", ExitCode.Usage, "not both")]
     [InlineData("receipt balance a --month 2026", "", ExitCode.Usage, "Use a month such as")]
     [InlineData("chart set a.json", """{"rules": [{"accounts": "a", "width": ["b"]}]}""", ExitCode.Usage, "width")]
     [InlineData("chart set a.json", """{"rules": [null]}""", ExitCode.Refused, "$.rules[0]")]

@@ -24,7 +24,7 @@ public sealed class StatementCommandTests : IAsyncLifetime, IDisposable
     {
         var (january, february) = (_directory["january"], _directory["february"]);
         Assert.Equal(ExitCode.Ok, (await _server.RunAsync("statement", "get", "customers:42", "-o", january)).Code);
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 200 --id t-2");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 200 --minor-units --id t-2");
         Assert.Equal(ExitCode.Ok, (await _server.RunAsync("statement", "get", "customers:42", "--after", january, "-o", february)).Code);
 
         var first = await CliRun.Of(["statement", "verify", january, "--key", Key]);
@@ -42,7 +42,7 @@ public sealed class StatementCommandTests : IAsyncLifetime, IDisposable
     public async Task A_statement_begins_with_a_balance_of_the_list()
     {
         await _server.RunAsync("statement get customers:42");
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 200 --id t-2");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 200 --minor-units --id t-2");
         var stated = Assert.Single((await _server.RunAsync("statement list customers:42 --json")).Json.EnumerateArray());
 
         await _server.RunAsync("statement", "get", "customers:42", "--from", $"{stated.GetProperty("index")}", "-o", _directory["next"]);

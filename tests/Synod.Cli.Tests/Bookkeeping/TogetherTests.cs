@@ -24,8 +24,8 @@ public sealed class TogetherTests : IDisposable
                 await OkAsync(server.RunAsync($"account open {account} --asset USD/2 --overdraft unlimited"));
             }
 
-            await OkAsync(server.RunAsync("transfer --debit eu:cash --credit eu:wallets:7 --amount 1 --id near"));
-            await OkAsync(server.RunAsync("transfer --debit eu:wallets:7 --credit uk:cash --amount 1 --id abroad"));
+            await OkAsync(server.RunAsync("transfer --debit eu:cash --credit eu:wallets:7 --amount 1 --minor-units --id near"));
+            await OkAsync(server.RunAsync("transfer --debit eu:wallets:7 --credit uk:cash --amount 1 --minor-units --id abroad"));
             await OkAsync(server.RunAsync("receipt", "get", "abroad", "-o", receipt));
             await OkAsync(server.RunAsync("export", "-o", export));
             using var http = new HttpClient();
@@ -44,7 +44,7 @@ public sealed class TogetherTests : IDisposable
         {
             await using var server = await RunningServer.StartAsync(store);
             await OkAsync(server.RunAsync("account open eu:late --asset USD/2"));
-            await OkAsync(server.RunAsync("transfer --debit uk:cash --credit eu:late --amount 1 --id back"));
+            await OkAsync(server.RunAsync("transfer --debit uk:cash --credit eu:late --amount 1 --minor-units --id back"));
             var shown = (await server.RunAsync("ledger show bank --json")).Json;
             Assert.Equal(1, shown.GetProperty("together").GetInt32());
             Assert.Equal(

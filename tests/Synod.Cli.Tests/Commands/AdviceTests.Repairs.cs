@@ -54,7 +54,7 @@ public sealed partial class AdviceTests
         await StopAsync();
 
         await StartAsync();
-        await DoAsync("transfer --debit cash --credit customers:42 --amount 1 --id next");
+        await DoAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id next");
         Assert.DoesNotMatch("is a copy|retired", Ok(await _server.RunAsync("status --json")).Out);
     }
 

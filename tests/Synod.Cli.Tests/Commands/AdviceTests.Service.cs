@@ -106,8 +106,8 @@ public sealed partial class AdviceTests
         const int Captures = 21;
         await DoAsync(
             "account open ada --asset USD/2 --overdraft unlimited", "account open shop --asset USD/2",
-            "transfer --id order --debit ada --credit shop --amount 99 --pending never");
-        await DoAsync([.. Enumerable.Range(0, Captures).Select(number => $"transaction post order --id part-{number} --amount 1")]);
+            "transfer --id order --debit ada --credit shop --amount 99 --minor-units --pending never");
+        await DoAsync([.. Enumerable.Range(0, Captures).Select(number => $"transaction post order --id part-{number} --amount 0.01")]);
         var shown = Ok(await GivenAsync("transaction", "show", "order", "--ledger", "bank"));
 
         Assert.Equal(Captures, (await FollowAsync(AboutServer(shown.Out), "transaction list", "--json")).Json.GetArrayLength());

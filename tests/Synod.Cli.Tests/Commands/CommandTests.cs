@@ -29,7 +29,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [InlineData("account entries customers:42", "account-entries.json")]
     [InlineData("transaction show t-1", "transaction-show.json")]
     [InlineData("transaction list", "transaction-list.json")]
-    [InlineData("transfer --debit customers:42 --credit cash --amount 2501 --id t-2", "refused.json")]
+    [InlineData("transfer --debit customers:42 --credit cash --amount 2501 --minor-units --id t-2", "refused.json")]
     [InlineData("account show nobody", "not-found.json")]
     public async Task JSON_output_matches_the_golden_files(string line, string golden)
     {
@@ -97,7 +97,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_list_is_printed_for_a_spreadsheet()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 5 --id t-2 --reference =1+1");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 5 --minor-units --id t-2 --reference =1+1");
 
         var all = await _server.RunAsync("transaction list --account customers:42 --csv");
         var newest = await _server.RunAsync("account entries customers:42 --csv --limit 1");
@@ -126,7 +126,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("--balances")]
-    [InlineData("--crosses -100")]
+    [InlineData("--crosses -1.00")]
     public async Task Watching_shows_balances(string option)
     {
         await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 30.00 --id t-2 --past-overdraft");
@@ -144,8 +144,8 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         const string Create = "webhook create --url https://shop.example/hook";
 
         Assert.True((await _server.RunAsync(Create + " all --balances --json")).Json.GetProperty("balances").GetBoolean());
-        Assert.Matches("crosses +200", (await _server.RunAsync(Create + " low --crosses 200")).Out);
-        Assert.Equal(ExitCode.Usage, (await _server.RunAsync(Create + " bad --crosses 2.00")).Code);
+        Assert.Matches("crosses +200", (await _server.RunAsync(Create + " low --crosses 2.00")).Out);
+        Assert.Equal(ExitCode.Usage, (await _server.RunAsync(Create + " bad --crosses 200")).Code);
     }
 
     [Theory]
@@ -182,8 +182,8 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [InlineData("--reference 2026/0001", true)]
     [InlineData("--reversed", false)]
     [InlineData("--reversed false", true)]
-    [InlineData("--account cash --status posted --asset USD/2 --min-amount 25.00 --max-amount 2500", true)]
-    [InlineData("--min-amount 2501", false)]
+    [InlineData("--account cash --status posted --asset USD/2 --min-amount 25.00 --max-amount 25USD", true)]
+    [InlineData("--min-amount 2501 --minor-units", false)]
     [InlineData("--effective-from 2026-01 --order effective", true)]
     [InlineData("--effective-before 2026-01", false)]
     [InlineData("--metadata order=7", false)]
@@ -213,8 +213,8 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task The_same_again_changes_nothing_and_says_so()
     {
-        var again = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 2500 --id t-1 --reference 2026/0001");
-        var other = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 2501 --id t-1");
+        var again = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 25.00 --id t-1 --reference 2026/0001");
+        var other = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 2501 --minor-units --id t-1");
 
         Assert.Equal(ExitCode.Ok, again.Code);
         Assert.Contains("(already exists)", again.Out, StringComparison.Ordinal);
@@ -228,7 +228,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_part_is_refunded_whether_the_money_is_there_or_not()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 2400 --id spent");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 2400 --minor-units --id spent");
 
         var refused = await _server.RunAsync("transaction reverse t-1 --id r-1 --amounts 5.00");
         var refunded = await _server.RunAsync("transaction reverse t-1 --id r-1 --amounts 5.00 --past-overdraft");
@@ -247,7 +247,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         var share = await _server.RunAsync(
             "transfer --debit cash --credit customers:42 --share 4 --of customers:42 --at-most 500.00 --id t-2");
         var none = await _server.RunAsync("transfer --debit cash --credit customers:42 --id t-3");
-        var both = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --share 1 --id t-3");
+        var both = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --share 1 --id t-3");
 
         Assert.True(share.Code == ExitCode.Ok, share.Error);
         Assert.Equal("12500", await BalanceAsync("customers:42"));
@@ -257,7 +257,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_part_of_a_reservation_is_a_transaction_of_its_own()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --id p-1 --pending never");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --minor-units --id p-1 --pending never");
 
         var part = await _server.RunAsync("transaction post p-1 --id s-1 --amounts 4.00");
 
@@ -306,7 +306,6 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         Assert.Equal((2, "frozen"), (without.Json.GetProperty("revision").GetInt32(), without.Json.GetProperty("status").GetString()));
         Assert.Equal(ExitCode.Usage, (await _server.RunAsync("account change customers:42")).Code);
         Assert.Equal(ExitCode.Usage, (await _server.RunAsync("account change customers:42 --status gone")).Code);
-        Assert.Equal(ExitCode.Usage, (await _server.RunAsync("account change customers:42 --metadata name=Ada --no-metadata")).Code);
     }
 
     [Fact]
@@ -314,7 +313,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     {
         var closed = await _server.RunAsync("ledger close bank --before 2026-01-01T00:00:00Z");
         var late = await _server.RunAsync(
-            "transfer --debit cash --credit customers:42 --amount 1 --id late --effective 2025-12-31T00:00:00Z");
+            "transfer --debit cash --credit customers:42 --amount 1 --minor-units --id late --effective 2025-12-31T00:00:00Z");
 
         Assert.True(closed.Code == ExitCode.Ok, closed.Error);
         Assert.Contains("closed before  2026-01-01T00:00:00.000000Z", closed.Out, StringComparison.Ordinal);
@@ -327,11 +326,11 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_reservation_is_posted_in_part()
     {
-        var reserved = await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --id p-1 --pending 3600");
+        var reserved = await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 10.00 --id p-1 --pending 3600");
         Assert.Equal(ExitCode.Ok, reserved.Code);
         Assert.Equal("2500", await BalanceAsync("customers:42"));
 
-        var posted = await _server.RunAsync("transaction post p-1 --amounts 400");
+        var posted = await _server.RunAsync("transaction post p-1 --amounts 400 --minor-units");
 
         Assert.Equal(ExitCode.Ok, posted.Code);
         Assert.Contains("posted", posted.Out, StringComparison.Ordinal);
@@ -342,7 +341,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_reservation_is_posted_in_full_if_nothing_else_is_said()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --id p-1 --pending never");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --minor-units --id p-1 --pending never");
 
         var posted = await _server.RunAsync("transaction post p-1");
 
@@ -351,7 +350,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("1234")]
+    [InlineData("1234 --minor-units")]
     [InlineData("12.34")]
     [InlineData("12.34USD")]
     [InlineData("12.34 USD")]
@@ -383,7 +382,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Amounts_in_major_units_are_as_many_as_the_transfers()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --id p-1 --pending never");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --minor-units --id p-1 --pending never");
 
         var run = await _server.RunAsync("transaction post p-1 --amounts 1.00 2.00");
 
@@ -402,7 +401,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_reservation_is_voided_and_a_payment_reversed()
     {
-        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --id p-1 --pending never");
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 1000 --minor-units --id p-1 --pending never");
 
         Assert.Equal(ExitCode.Ok, (await _server.RunAsync("transaction void p-1")).Code);
         Assert.Equal(ExitCode.Ok, (await _server.RunAsync("transaction reverse t-1 --id t-2")).Code);
@@ -416,8 +415,8 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     public async Task Transfers_posts_and_reversals_can_be_backdated()
     {
         var transfer = await _server.RunAsync(
-            "transfer --debit cash --credit customers:42 --amount 100 --id t-2 --effective 2025-12-31T23:00:00+01:00");
-        await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id p-1 --pending never");
+            "transfer --debit cash --credit customers:42 --amount 100 --minor-units --id t-2 --effective 2025-12-31T23:00:00+01:00");
+        await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id p-1 --pending never");
         var posted = await _server.RunAsync("transaction post p-1 --effective 2025-12-31 --json");
         var reversed = await _server.RunAsync("transaction reverse t-2 --id t-3 --effective 2025-12-31 --json");
 
@@ -433,7 +432,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [InlineData("--effective 2025-12-31 --pending 60", ExitCode.Usage, "A reservation has no date")]
     public async Task A_date_that_cannot_be_is_refused(string options, ExitCode code, string says)
     {
-        var run = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 100 --id t-2 " + options);
+        var run = await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 100 --minor-units --id t-2 " + options);
 
         Assert.Equal(code, run.Code);
         Assert.Contains(says, run.Error, StringComparison.Ordinal);
@@ -442,7 +441,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Accounts_are_shown_as_they_were_at_a_date()
     {
-        await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 100 --id t-2 --effective 2025-12-31T00:00:00Z");
+        await _server.RunAsync("transfer --debit cash --credit customers:42 --amount 1.00 --id t-2 --effective 2025-12-31T00:00:00Z");
 
         var now = await _server.RunAsync("account show cash customers:42 --json");
         var then = await _server.RunAsync("account show cash customers:42 --effective-before 2026-01-01T00:00:00Z");
@@ -467,7 +466,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         }
 
         var transfer = await _server.RunAsync(
-            "transfer --ledger prague --debit cash --credit customers:42 --amount 100 --id t-1 --effective 2026-01-31 --json");
+            "transfer --ledger prague --debit cash --credit customers:42 --amount 1.00 --id t-1 --effective 2026-01-31 --json");
         var then = await _server.RunAsync("account show cash --ledger prague --effective-before 2026-02 --json");
         var closed = await _server.RunAsync("ledger close prague --before 2026-02 --json");
 
@@ -476,7 +475,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
         Assert.Equal("2026-01-31T23:00:00.000000Z", then.Json.GetProperty("effectiveBefore").GetString());
         Assert.Equal("2026-01-31T23:00:00.000000Z", closed.Json.GetProperty("closedBefore").GetString());
         await _server.RunAsync(
-            "transfer --ledger prague --debit cash --credit customers:42 --amount 1 --id t-noon --effective 2026-02-02T12:00:00Z");
+            "transfer --ledger prague --debit cash --credit customers:42 --amount 0.01 --id t-noon --effective 2026-02-02T12:00:00Z");
         foreach (var (line, shown) in new[]
         {
             ("transaction list --order effective", " 2026-02-02T12:00:00.000000Z "),
@@ -495,7 +494,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
             "closed before  2026-02-01T00:00:00.000000+01:00\n", (await _server.RunAsync("ledger show prague")).Out,
             StringComparison.Ordinal);
         var late = await _server.RunAsync(
-            "transfer --ledger prague --debit cash --credit customers:42 --amount 100 --id t-2 --effective 2026-01-31");
+            "transfer --ledger prague --debit cash --credit customers:42 --amount 100 --minor-units --id t-2 --effective 2026-01-31");
         Assert.Contains("the books are closed before 2026-02-01T00:00:00.000000+01:00", late.Error, StringComparison.Ordinal);
         var future = await _server.RunAsync("account show cash --ledger prague --at 2200-01-01");
         Assert.Contains("The time 2200-01-01T00:00:00.000000+01:00 is in the future", future.Error, StringComparison.Ordinal);
@@ -532,7 +531,7 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     {
         for (var i = 0; i < 5; i++)
         {
-            await _server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id more-{i}");
+            await _server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --minor-units --id more-{i}");
         }
 
         var run = await _server.RunAsync("account entries customers:42 --limit 4 --json");

@@ -42,7 +42,7 @@ public sealed class ErasureTests : IDisposable
         await using (var server = await RunningServer.StartAsync(_directory.Data, acceptors))
         {
             await RequireErasedAsync(server);
-            await RunAsync(server, "transfer --debit cash --credit ada --amount 1 --id many-7 --metadata note=flowers-007");
+            await RunAsync(server, "transfer --debit cash --credit ada --amount 1 --minor-units --id many-7 --metadata note=flowers-007");
             Assert.Empty(Found("flowers-007"));
             await CliRun.AssertAuditAsync(server.Url);
             await server.StopAsync();

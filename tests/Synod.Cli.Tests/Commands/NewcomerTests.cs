@@ -6,7 +6,6 @@ namespace Synod.Cli.Tests;
 public sealed class NewcomerTests : IAsyncLifetime, IDisposable
 {
     private const string Pay = "transfer --debit customers:42 --credit cash --id p";
-    private const string Warning = "Warning: 3 has no decimal point, so it means minor units: 0.03 USD. For 3 USD, write 3.00.\n";
 
     private readonly Scratch _directory = new();
     private readonly FakeTimeProvider _clock = new(new DateTimeOffset(2099, 1, 1, 12, 0, 0, TimeSpan.Zero));
@@ -37,47 +36,6 @@ public sealed class NewcomerTests : IAsyncLifetime, IDisposable
         Assert.Equal("", reserved.Error + captured.Error + refunded.Error);
         Assert.Matches("\nbalance +20.00 USD\n", (await _server.RunAsync("balance --ledger bank customers:42")).Out);
         Assert.Equal((await _server.RunAsync("balances")).Out, (await _server.RunAsync("balance --ledger bank")).Out);
-    }
-
-    [Fact]
-    public async Task Digits_alone_are_minor_units_and_get_a_warning_if_the_asset_has_decimals()
-    {
-        (string Line, string Error)[] runs =
-        [
-            (Pay + " --amount 3 --preview", Warning),
-            (Pay + " --amount 3 --pending never --json", Warning),
-            ("transaction capture p --amounts 3", Warning),
-            ("transaction refund p --id r --amounts 3", Warning),
-            ("transaction list --asset USD/2 --min-amount 3", Warning),
-            ("account create dollars --asset USD/2 --overdraft 3", Warning),
-            ("account change dollars --overdraft 0", ""),
-            ("account change dollars --overdraft 3USD", ""),
-            ("account open yen --asset JPY/0 --overdraft 3", ""),
-        ];
-        foreach (var (line, error) in runs)
-        {
-            var run = await _server.RunAsync(line);
-            Assert.Equal((line, ExitCode.Ok, error), (line, run.Code, run.Error));
-        }
-
-        Assert.Contains(" 0.03 USD\n", (await _server.RunAsync("transaction show r")).Out, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_person_is_asked_before_digits_alone_move_and_a_no_keeps_the_id_free()
-    {
-        foreach (var line in new[] { Pay + " --pending never", "capture p", "refund p --id r" })
-        {
-            Assert.Equal(ExitCode.Refused, (await TypeAsync(line + " --amount 2", "\n")).Code);
-            Assert.Equal(
-                (ExitCode.Ok, Warning["Warning: ".Length..] + "Continue with minor units? [y/N] "),
-                await TypeAsync(line + " --amount 3", "y\n"));
-        }
-
-        Assert.Equal((ExitCode.Ok, ""), await TypeAsync(Pay + "1 --amount 3.00"));
-        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "2 --amount 3 --preview"));
-        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "3 --amount 3 --json"));
-        Assert.Equal((ExitCode.Ok, Warning), await TypeAsync(Pay + "4 --amount 3", isScript: true));
     }
 
     [Fact]
@@ -123,13 +81,12 @@ public sealed class NewcomerTests : IAsyncLifetime, IDisposable
         Assert.Equal((ExitCode.Ok, ""), (failedOver.Code, failedOver.Error));
     }
 
-    private async Task<(ExitCode Code, string Error)> TypeAsync(string line, string answer = "", bool isScript = false)
+    private async Task<(ExitCode Code, string Error)> TypeAsync(string line)
     {
         using var error = new StringWriter { NewLine = "\n" };
-        using var keys = new StringReader(answer);
         var code = await SynodCli.RunAsync(
             CliRun.Split($"{line} --ledger bank --server {_server.Url}"),
-            new CliHost { In = keys, Out = TextWriter.Null, Error = error, IsScript = isScript, Clock = _clock, Environment = _ => null });
+            new CliHost { Out = TextWriter.Null, Error = error, Clock = _clock, Environment = _ => null });
         return ((ExitCode)code, error.ToString());
     }
 }

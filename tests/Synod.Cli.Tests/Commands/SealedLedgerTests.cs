@@ -77,7 +77,7 @@ public sealed class SealedLedgerTests : BackedUpBank
     [Fact]
     public async Task An_expiry_after_the_seal_does_not_stop_a_script()
     {
-        await DoAsync("transfer --debit a0 --credit a1 --amount 900 --id hold --pending 1s");
+        await DoAsync("transfer --debit a0 --credit a1 --amount 900 --minor-units --id hold --pending 1s");
         await DoAsync("ledger delete bank");
         await Eventually.TrueAsync(async () => !await IsPendingAsync());
 
@@ -114,7 +114,7 @@ public sealed class SealedLedgerTests : BackedUpBank
     private async Task<Timestamp> ScheduleAsync(string id, TimeSpan wait, bool mayBeLate = false)
     {
         var due = Timestamp.From(TimeProvider.System.GetUtcNow() + wait);
-        var run = await Server.RunAsync($"transfer --debit a0 --credit a1 --amount 900 --id {id} --post-at {due}");
+        var run = await Server.RunAsync($"transfer --debit a0 --credit a1 --amount 900 --minor-units --id {id} --post-at {due}");
         Expect(run, mayBeLate && Now >= due ? run.Code : ExitCode.Ok);
         return due;
     }

@@ -129,7 +129,7 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         {
             foreach (var id in ids)
             {
-                var run = await server.RunAsync($"transfer --ledger small --debit a --credit b --amount 1 --id {id}");
+                var run = await server.RunAsync($"transfer --ledger small --debit a --credit b --amount 1 --minor-units --id {id}");
                 Assert.True(run.Code == ExitCode.Ok, run.ToString());
             }
         }

@@ -26,7 +26,7 @@ public sealed partial class Bookkeeper : IAsyncLifetime, IDisposable
 
     /// <summary>Books money into or out of "bank", by default with its id as reference.</summary>
     internal Task PayAsync(string id, int euros, string day, string? reference = null) => RunAsync(
-        $"transfer {(euros > 0 ? "--debit bank --credit" : "--credit bank --debit")} shop --amount {Math.Abs(euros) * 100} --id {id} "
+        $"transfer {(euros > 0 ? "--debit bank --credit" : "--credit bank --debit")} shop --amount {Math.Abs(euros)}.00 --id {id} "
         + $"--effective {day} --reference {reference ?? id}");
 
     internal Task SuggestAsync(string account, string file, string answers = "--positive in") => RunAsync(

@@ -69,7 +69,7 @@ internal sealed class RunningServer : IAsyncDisposable
             "ledger create bank",
             "account open cash --asset USD/2 --normal-side debit --overdraft unlimited",
             "account open customers:42 --asset USD/2 --metadata name=Ada",
-            "transfer --debit cash --credit customers:42 --amount 2500 --id t-1 --reference 2026/0001",
+            "transfer --debit cash --credit customers:42 --amount 2500 --minor-units --id t-1 --reference 2026/0001",
         })
         {
             var run = await RunAsync(line);

@@ -7,7 +7,7 @@ namespace Synod.Cli.Tests;
 /// <summary>docs/reference/cli.md, "Mistyped options".</summary>
 public class MistypedOptionTests
 {
-    private const string Pay = "transfer --ledger bank --debit a --credit b --amount 5 --id t";
+    private const string Pay = "transfer --ledger bank --debit a --credit b --amount 5 --minor-units --id t";
 
     private readonly RootCommand _root =
         SynodCli.BuildRoot(new CommonOptions(new CliHost { Out = TextWriter.Null, Error = TextWriter.Null }));

@@ -15,7 +15,7 @@ public sealed class PortableOutputTests : IAsyncLifetime, IDisposable
     {
         _server = await RunningServer.StartAsync(_scratch.Data);
         await _server.OpenBankAsync();
-        await _server.RunAsync($"transfer --debit cash --credit customers:42 --amount 5 --id t-2 --reference {Reference}");
+        await _server.RunAsync($"transfer --debit cash --credit customers:42 --amount 5 --minor-units --id t-2 --reference {Reference}");
     }
 
     public async Task DisposeAsync() => await _server.DisposeAsync();

@@ -87,13 +87,6 @@ public class UsageTests
     }
 
     [Fact]
-    public void A_terminal_on_Windows_is_not_taken_for_a_person()
-    {
-        Assert.True(SynodCli.MayBeScript(isTerminal: true, isWindows: true, isPartOfScript: false));
-        Assert.False(SynodCli.MayBeScript(isTerminal: true, isWindows: false, isPartOfScript: false));
-    }
-
-    [Fact]
     public async Task The_help_groups_the_commands_with_payments_first()
     {
         var titles = (await CliRun.Of("--help")).Out.Split('\n').Where(line => line is [not ' ', .., ':']);

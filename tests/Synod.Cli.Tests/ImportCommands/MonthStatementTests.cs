@@ -13,7 +13,7 @@ public sealed class MonthStatementTests : IDisposable
         await server.OpenBankAsync();
         foreach (var day in new[] { "2025-10-31", "2025-11-30", "2025-11-01", "2025-12-01" })
         {
-            var paid = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 100 --id {day} --effective {day}");
+            var paid = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1.00 --id {day} --effective {day}");
             Assert.True(paid.Code == ExitCode.Ok, paid.Error);
         }
 

@@ -81,7 +81,7 @@ public sealed class OverlapTests : IAsyncLifetime, IDisposable
         await _server.RunAsync("account open bank --asset EUR/2 --normal-side debit --overdraft unlimited");
         await _server.RunAsync("account open expenses --asset EUR/2 --normal-side debit --overdraft unlimited");
         await _server.RunAsync(
-            "transfer --debit expenses --credit bank --amount 50000 --effective 2026-03-02 --metadata Payee=Rent "
+            "transfer --debit expenses --credit bank --amount 50000 --minor-units --effective 2026-03-02 --metadata Payee=Rent "
             + "--id bank:cdb584acaa4d06fd");
         var (file, map) = (_directory.Write("old.csv", Header + Rent), _directory.Write("old.json", ReleasedMap));
 

@@ -285,7 +285,7 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
     }
 
     private Task<string> PayAsync(string id, int euros, string day, string more = "") => RunAsync(
-        $"transfer {(euros > 0 ? "--debit bank --credit" : "--credit bank --debit")} shop --amount {Math.Abs(euros) * 100} --id {id} "
+        $"transfer {(euros > 0 ? "--debit bank --credit" : "--credit bank --debit")} shop --amount {Math.Abs(euros)}.00 --id {id} "
         + $"--effective 2025-{day} {more}".Trim());
 
     private async Task<string> RunAsync(string line)

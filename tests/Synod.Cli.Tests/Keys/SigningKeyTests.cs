@@ -89,7 +89,7 @@ public sealed class SigningKeyTests : IDisposable
         {
             Assert.Equal("", (await server.RunAsync("signing-key changes")).Out);
             await File.WriteAllTextAsync(_directory["history.keys"], (await server.RunAsync("signing-key history")).Out);
-            Assert.Equal(ExitCode.Ok, (await server.RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id t-2")).Code);
+            Assert.Equal(ExitCode.Ok, (await server.RunAsync("transfer --debit cash --credit customers:42 --amount 0.01 --id t-2")).Code);
             await server.StopAsync();
         }
 

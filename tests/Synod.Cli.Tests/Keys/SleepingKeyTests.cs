@@ -24,7 +24,7 @@ public sealed class SleepingKeyTests : IDisposable
             () => server.RunAsync($"signing-key forget {old} --data {_directory.Data}"), run => run.Code == ExitCode.Ok);
 
         // Without the old key, the ledger could no longer sign the change that lets these keys trust the new one.
-        await RunAsync("transfer --debit cash --credit customers:42 --amount 1 --id t-2");
+        await RunAsync("transfer --debit cash --credit customers:42 --amount 1 --minor-units --id t-2");
         await RunAsync($"receipt get t-2 -o {_directory["receipt"]} --key {_directory["keys"]}");
 
         async Task<CliRun> RunAsync(string line)

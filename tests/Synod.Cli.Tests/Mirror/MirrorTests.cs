@@ -40,13 +40,13 @@ public sealed class MirrorTests : IDisposable
         {
             await RunAsync(
                 server, $"account open c:{customer} --asset EUR/2",
-                $"transfer --debit cash --credit c:{customer} --amount 100 --id t-{customer}",
-                $"transfer --debit c:{customer} --credit cash --amount 50 --id p-{customer} --pending never");
+                $"transfer --debit cash --credit c:{customer} --amount 100 --minor-units --id t-{customer}",
+                $"transfer --debit c:{customer} --credit cash --amount 50 --minor-units --id p-{customer} --pending never");
         }
 
         var first = await server.RunAsync("mirror", "--once", "--json", "--to", File);
         await RunAsync(
-            server, "transaction post p-1", "transaction post p-2 --amounts 20", "transaction void p-3",
+            server, "transaction post p-1", "transaction post p-2 --amounts 20 --minor-units", "transaction void p-3",
             "transaction reverse t-3 --id undo");
         var second = await server.RunAsync("mirror", "--once", "--json", "--to", File);
         var third = await server.RunAsync("mirror", "--once", "--json", "--to", File);

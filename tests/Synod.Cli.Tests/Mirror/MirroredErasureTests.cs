@@ -26,8 +26,8 @@ public sealed class MirroredErasureTests : IDisposable
         await RunAsync(
             server,
             "account open bob --asset USD/2 --metadata name=Bob",
-            "transfer --debit cash --credit bob --amount 1 --id gift --metadata note=flowers",
-            "transfer --debit cash --credit bob --amount 1 --id other --metadata note=books",
+            "transfer --debit cash --credit bob --amount 1 --minor-units --id gift --metadata note=flowers",
+            "transfer --debit cash --credit bob --amount 1 --minor-units --id other --metadata note=books",
             $"mirror --once --to {File}");
         Assert.Equal(4, (await MirroredTables.ReadAsync(File, Metadata)).Count);
 
@@ -105,7 +105,7 @@ public sealed class MirroredErasureTests : IDisposable
         await server.OpenBankAsync();
         await RunAsync(
             server, "account open bob --asset USD/2 --metadata name=Bob",
-            "transfer --debit cash --credit bob --amount 1 --id gift --metadata note=flowers");
+            "transfer --debit cash --credit bob --amount 1 --minor-units --id gift --metadata note=flowers");
         string[] mirror = ["mirror", "--once", "--to", postgres.Url];
         Assert.Equal(ExitCode.Ok, (await server.RunAsync(mirror)).Code);
 

@@ -59,7 +59,7 @@ public sealed class MirroredGrantTests : IDisposable
 
         await RunAsync(
             server,
-            "transfer --id longer --replaces job --if-remaining 250 --debit ada:credits --credit ada:sales --amount 250 --pending never");
+            "transfer --id longer --replaces job --if-remaining 2.50 --debit ada:credits --credit ada:sales --amount 2.50 --pending never");
         await MirrorAsync(server, File);
 
         Assert.Equal(["longer|mine"], await ReadAsync("select replaced_by, entries.* from transactions, entries where id = 'job'"));
@@ -76,9 +76,9 @@ public sealed class MirroredGrantTests : IDisposable
 
         await RunAsync(
             server, "account change ada:credits --status frozen",
-            "transfer --id more --replaces job --if-remaining 250 --debit ada:credits --credit sales --amount 260 --pending never "
+            "transfer --id more --replaces job --if-remaining 2.50 --debit ada:credits --credit sales --amount 2.60 --pending never "
             + "--past-freeze",
-            "transfer --id less --replaces more --debit ada:credits --credit sales --amount 250 --pending never");
+            "transfer --id less --replaces more --debit ada:credits --credit sales --amount 250 --minor-units --pending never");
         await MirrorAsync(server, postgres.Connection);
 
         Assert.Equal(
@@ -151,17 +151,17 @@ public sealed class MirroredGrantTests : IDisposable
         await RunAsync(
             server, "ledger create bank --shards 4 --together 1", "account open ada:gifts --asset EUR/2 --overdraft unlimited",
             "account open ada:credits --asset EUR/2", "account open ada:sales --asset EUR/2", "account open sales --asset EUR/2",
-            "transfer --id plan --debit ada:gifts --credit ada:credits --amount 100 --expires-at 2099-03-15",
-            "transfer --id pack --debit ada:gifts --credit ada:credits --amount 200 --expires-at 2099-01-15",
+            "transfer --id plan --debit ada:gifts --credit ada:credits --amount 100 --minor-units --expires-at 2099-03-15",
+            "transfer --id pack --debit ada:gifts --credit ada:credits --amount 200 --minor-units --expires-at 2099-01-15",
             "grant change pack --expires-at 2099-08-15", "grant change pack --expires-at 2099-06-15",
-            "transfer --id job --debit ada:credits --credit ada:sales --amount 280 --pending never",
-            "grant change plan --expires-at now", "transaction post job --id part --amounts 30");
+            "transfer --id job --debit ada:credits --credit ada:sales --amount 280 --minor-units --pending never",
+            "grant change plan --expires-at now", "transaction post job --id part --amounts 30 --minor-units");
         await MirrorAsync(server, to);
         return server;
     }
 
     private static Task ChargeBackAsync(RunningServer server) => RunAsync(
-        server, "transaction post job --amounts 30", "transfer --id pay --debit ada:credits --credit sales --amount 50",
+        server, "transaction post job --amounts 0.30", "transfer --id pay --debit ada:credits --credit sales --amount 0.50",
         "transaction reverse pack --id chargeback --past-overdraft");
 
     private static async Task MirrorAsync(RunningServer server, string to)

@@ -142,7 +142,7 @@ public sealed class OlderMirrorTests : IDisposable
         {
             "ledger create bank --time-zone Europe/Prague",
             "account open cash --asset EUR/2 --normal-side debit --overdraft unlimited", "account open rent --asset EUR/2",
-            "transfer --debit cash --credit rent --amount 100 --id open --pending never",
+            "transfer --debit cash --credit rent --amount 100 --minor-units --id open --pending never",
         })
         {
             await RunAsync(server, line.Split(' '));
@@ -154,7 +154,7 @@ public sealed class OlderMirrorTests : IDisposable
     }
 
     private static Task PayAsync(RunningServer server, string id, string day) =>
-        RunAsync(server, $"transfer --debit cash --credit rent --amount 100 --id {id} --effective {day}".Split(' '));
+        RunAsync(server, $"transfer --debit cash --credit rent --amount 100 --minor-units --id {id} --effective {day}".Split(' '));
 
     private static async Task RunAsync(RunningServer server, params string[] args)
     {

@@ -54,7 +54,7 @@ public sealed class CheckpointCommandTests : IDisposable
     {
         for (var i = 0; i < count; i++)
         {
-            var paid = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --id {name}-{i}");
+            var paid = await server.RunAsync($"transfer --debit cash --credit customers:42 --amount 1 --minor-units --id {name}-{i}");
             Assert.Equal(ExitCode.Ok, paid.Code);
         }
     }

@@ -203,8 +203,8 @@ public sealed class FollowerTests : IDisposable
 
         await CliRun.AssertAuditAsync(follower.Url);
         foreach (var write in (string[])[
-            "transfer --debit a1 --credit a2 --amount 1 --id x", "account open x --asset USD/2", "ledger create other", "erase account a1",
-            "ledger close bank --before 2020-01-01"])
+            "transfer --debit a1 --credit a2 --amount 1 --minor-units --id x", "account open x --asset USD/2", "ledger create other",
+            "erase account a1", "ledger close bank --before 2020-01-01"])
         {
             var run = await TryAsync(follower.Url, write);
             Assert.Contains("This is a read replica,", run.Error, StringComparison.Ordinal);
@@ -385,7 +385,7 @@ public sealed class FollowerTests : IDisposable
             await OpenBankAsync(source.Url, shards: 2, Trust);
             await RunAsync(source.Url, "ledger create former");
             await RunAsync(source.Url, "ledger delete former");
-            await RunAsync(source.Url, "transfer --debit a1 --credit a2 --amount 1 --id last");
+            await RunAsync(source.Url, "transfer --debit a1 --credit a2 --amount 1 --minor-units --id last");
             await RunAsync(source.Url, "receipt get last -o " + _scratch["receipt"]);
             await using var follower = await FollowAsync(source.Url);
             await CaughtUpAsync(follower.Url, source.Url);
@@ -406,8 +406,8 @@ public sealed class FollowerTests : IDisposable
 
         Assert.Empty(lines);
         await RunAsync("", $"receipt verify {_scratch["receipt"]} --key {_scratch["bank.keys"]}");
-        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id last", key);
-        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --id next", key);
+        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --minor-units --id last", key);
+        await RunAsync(server.Url, "transfer --debit a1 --credit a2 --amount 1 --minor-units --id next", key);
         Assert.Equal("2", (await RunAsync(server.Url, "account show a2 --json", key)).Json.GetProperty("balance").GetString());
 
         // The documented command line, with only its paths replaced.

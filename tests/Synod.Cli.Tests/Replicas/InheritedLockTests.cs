@@ -75,7 +75,7 @@ public sealed class InheritedLockTests : IDisposable
         await Eventually.TrueAsync(async () => await ReadAsync(source.Url) == HttpStatusCode.Unauthorized);
 
         // A new block ends the long poll that began before the lock.
-        await RunAsync(source.Url, "transfer --debit cash --credit customers:42 --amount 1 --id t-2", key);
+        await RunAsync(source.Url, "transfer --debit cash --credit customers:42 --amount 1 --minor-units --id t-2", key);
 
         await Eventually.TrueAsync(async () => await ReadAsync(replica.Url) == HttpStatusCode.Unauthorized);
     }

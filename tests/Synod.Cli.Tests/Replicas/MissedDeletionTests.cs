@@ -13,7 +13,7 @@ public sealed class MissedDeletionTests : BackedUpBank
     {
         var mirror = $"mirror --once --to {Files["mirror/bank.db"]}";
         Directory.CreateDirectory(Files["mirror"]);
-        await DoAsync("transfer --debit a0 --credit a1 --amount 1 --id named --metadata payer=Lovelace");
+        await DoAsync("transfer --debit a0 --credit a1 --amount 1 --minor-units --id named --metadata payer=Lovelace");
         await DoAsync("erase account a1");
         await DoAsync("signing-key history --ledger synod -o " + Files["trust"]);
         await (await FollowAsync(Server)).DisposeAsync();
@@ -30,7 +30,7 @@ public sealed class MissedDeletionTests : BackedUpBank
         // The second start must not repeat the records.
         await (await RunningServer.StartCopyAsync(Files["new"])).DisposeAsync();
         await using var restored = await RunningServer.StartCopyAsync(Files["new"]);
-        Expect(await restored.RunAsync("transfer --debit a0 --credit a1 --amount 1 --id after"));
+        Expect(await restored.RunAsync("transfer --debit a0 --credit a1 --amount 1 --minor-units --id after"));
         await using var replica = await FollowAsync(restored);
         Expect(await restored.RunAsync(mirror));
 
@@ -48,7 +48,7 @@ public sealed class MissedDeletionTests : BackedUpBank
     [Fact]
     public async Task A_kept_copy_warns_of_missed_erasures_and_takes_them_itself()
     {
-        await DoAsync("transfer --debit a0 --credit a1 --amount 1 --id named --metadata payer=Lovelace");
+        await DoAsync("transfer --debit a0 --credit a1 --amount 1 --minor-units --id named --metadata payer=Lovelace");
         await DoAsync("signing-key history --ledger synod -o " + Files["trust"]);
         await using (var early = await FollowAsync(Server, keeps: true))
         {

@@ -25,7 +25,7 @@ public sealed class ClusterSampleTests
         await RunAsync("ledger create sample");
         await RunAsync("account open a --asset EUR/2 --overdraft unlimited --ledger sample");
         await RunAsync("account open b --asset EUR/2 --ledger sample");
-        await RunAsync("transfer --debit a --credit b --amount 1 --id p --metadata name=Lovelace --ledger sample");
+        await RunAsync("transfer --debit a --credit b --amount 1 --minor-units --id p --metadata name=Lovelace --ledger sample");
 
         // An erasure publishes the index first.
         await RunAsync("erase transaction p --ledger sample");

@@ -28,7 +28,7 @@ public sealed class ServerTests : IAsyncLifetime, IDisposable
         await AskAsync(1, "account open bolt:cash --asset USD/2 --ledger trade");
         await PayAsync(1, "--metadata payer=secret");
         var theft = await CliRun.Of(
-            $"transfer --id bolt:1 --debit acme:mint --credit bolt:cash --amount 1 --ledger trade --server {_servers[1]!.Url}");
+            $"transfer --id bolt:1 --debit acme:mint --credit bolt:cash --amount 0.01 --ledger trade --server {_servers[1]!.Url}");
         Assert.True(theft.Code == ExitCode.Refused && theft.Error.Contains("is not bolt's", StringComparison.Ordinal), theft.Error);
         await Eventually.TrueAsync(
             async () => !Regex.IsMatch(await AskAsync(3, "consortium status trade --json", isChecked: false), @"takesPart"":\s*false"));

@@ -4,7 +4,7 @@ namespace Synod.Grains;
 /// Sends a key with all calls of a client app, as a cluster with keys requires: <c>client.AddOutgoingGrainCallFilter(new
 /// SynodKey("synod_..."))</c>.
 /// </summary>
-/// <param name="secret">The secret that <c>synod key create</c> printed.</param>
+/// <param name="secret">The secret that <c>synod key create</c> printed. White space around it is ignored.</param>
 public sealed class SynodKey(string secret) : IOutgoingGrainCallFilter
 {
     /// <summary>The name of the key in Orleans' request context.</summary>
@@ -14,7 +14,7 @@ public sealed class SynodKey(string secret) : IOutgoingGrainCallFilter
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        RequestContext.Set(ContextName, secret);
+        RequestContext.Set(ContextName, secret.Trim());
         return context.Invoke();
     }
 }

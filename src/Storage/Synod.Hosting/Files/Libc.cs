@@ -31,9 +31,6 @@ internal static class Libc
     [DllImport("libc", EntryPoint = "fchown")]
     public static extern int ChangeOwner(int descriptor, uint user, uint group);
 
-    [DllImport("libc", EntryPoint = "getpgrp")]
-    public static extern int ProcessGroup();
-
     [DllImport("libc", EntryPoint = "getrlimit")]
     public static extern int GetLimit(int resource, out ResourceLimit limit);
 
