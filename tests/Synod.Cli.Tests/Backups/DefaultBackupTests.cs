@@ -43,7 +43,7 @@ public sealed class DefaultBackupTests : IDisposable
         await using var server = await RunningServer.StartAsync(WithFirstKey(Options(Restored)));
         await RunAsync(server.Url, $"key import {Folder} --accept-revocations-lost", First);
 
-        await RunAsync(server.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --id new", shop);
+        await RunAsync(server.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --minor-units --id new", shop);
         await RunAsync(server.Url, $"receipt get new --ledger bank --key {_scratch["bank.keys"]}", shop);
         Assert.Equal(HttpStatusCode.Unauthorized, await ReadAsync(server.Url, leaked));
     }
@@ -119,7 +119,7 @@ public sealed class DefaultBackupTests : IDisposable
         await RunAsync("", Replace + " --lost");
 
         await using var server = await RunningServer.StartAsync(WithFirstKey(Options(Restored)));
-        await RunAsync(server.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --id new", First);
+        await RunAsync(server.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --minor-units --id new", First);
         await RunAsync(server.Url, $"signing-key history --ledger bank -o {_scratch["bank.keys"]}", First);
         await RunAsync(server.Url, $"receipt get new --ledger bank --key {_scratch["bank.keys"]}", First);
         await RunAsync("", $"receipt verify {_scratch["old.proof"]} --key {_scratch["bank.keys"]}");
@@ -137,14 +137,14 @@ public sealed class DefaultBackupTests : IDisposable
         if (hasServed)
         {
             await using var copy = await RunningServer.StartAsync(WithFirstKey(Options(Restored)));
-            await RunAsync(copy.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --id only-a-test", First);
+            await RunAsync(copy.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 0.01 --id only-a-test", First);
         }
 
         await RefuseAsync($"backup --data {Restored} -o {Folder} --key-kept-elsewhere", ExitCode.Refused, "another origin");
 
         Assert.Equal(manifest, await File.ReadAllBytesAsync(Path.Combine(Folder, Manifest.Name)));
         Assert.False(BackedUpBank.Holds(Folder, [.. "only-a-test"u8]));
-        await RunAsync(original.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 1 --id second", First);
+        await RunAsync(original.Url, "transfer --ledger bank --debit cash --credit customers:42 --amount 0.01 --id second", First);
         await RunAsync("", BackUp);
     }
 
