@@ -17,16 +17,29 @@ internal sealed class ActivationContext : IConfigureGrainTypeComponents
         }
     }
 
-    // RequestContext.Remove would change only a copy that ends with this step. So this changes the activation's own dictionary, which all
-    // steps share. The first call has another dictionary, and keeps its entries.
+    /// <summary>Removes the credentials from the current request context, through its <paramref name="entries"/>.</summary>
+    /// <remarks>
+    /// <c>RequestContext.Remove</c> would change only a copy that ends with this step. So this changes the activation's own dictionary,
+    /// which all steps share. The first call has another dictionary, and keeps its entries.
+    /// </remarks>
+    /// <exception cref="NotSupportedException">Orleans has not handed out that dictionary. The grain must not activate.</exception>
+    internal static void RemoveCredentials(IEnumerable<KeyValuePair<string, object>> entries)
+    {
+        foreach (var name in (ReadOnlySpan<string>)[SynodKey.ContextName, DeliveryPass.ContextName])
+        {
+            (entries as IDictionary<string, object>)?.Remove(name);
+            if (RequestContext.Get(name) is not null)
+            {
+                throw new NotSupportedException(
+                    "With this version of Orleans, an activating grain would see its caller's credentials. "
+                    + "Use the version that Synod's packages depend on.");
+            }
+        }
+    }
+
     private static Task RemoveCredentialsAsync(CancellationToken cancellationToken)
     {
-        if (RequestContext.Entries is IDictionary<string, object> entries)
-        {
-            entries.Remove(SynodKey.ContextName);
-            entries.Remove(DeliveryPass.ContextName);
-        }
-
+        RemoveCredentials(RequestContext.Entries);
         return Task.CompletedTask;
     }
 
