@@ -93,6 +93,13 @@ groups:
         annotations:
           summary: "There is no complete backup from the last three hours"
           action: "Read the last message of synod backup, and run it again."
+      # Automatic renewals come when a third of the lifetime is left.
+      - alert: SynodCertificateExpires
+        expr: synod_certificate_remaining_seconds < clamp_max(synod_certificate_lifetime_seconds / 6, 30 * 86400)
+        for: 5m
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
+          action: "Renew the files of --certificate. No restart is needed."
   - name: synod-background
     rules:
       - alert: SynodMendingFails

@@ -118,7 +118,7 @@ internal sealed class GatewayHost
         return builder;
     }
 
-    /// <summary>Adds telemetry, and the services that keep keys and tokens current. Call it after the logging is set up.</summary>
+    /// <summary>Adds telemetry, and services that watch the keys, tokens and certificate. Call it after the logging is set up.</summary>
     /// <param name="name">The program's name in traces and metrics.</param>
     /// <returns>True if telemetry is exported.</returns>
     public bool AddServices(WebApplicationBuilder builder, string name)
@@ -128,6 +128,11 @@ internal sealed class GatewayHost
         if (_provider is not null)
         {
             builder.Services.AddSynodTokens(_provider);
+        }
+
+        if (Certificate is { } certificate)
+        {
+            CertificateMonitor.AddTo(builder.Services, certificate);
         }
 
         builder.Services.AddSynodAccess(Access);

@@ -1,9 +1,6 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-
 namespace Synod.Server.Tests;
 
-/// <summary>What a client sees of the certificate.</summary>
+/// <summary>What a client and an operator see of the certificate.</summary>
 public sealed class HttpsTests : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("synod-").FullName;
@@ -30,6 +27,31 @@ public sealed class HttpsTests : IDisposable
         Assert.False(Directory.Exists(Path.Combine(_root, "data")));
     }
 
+    [Theory]
+    [InlineData(91, -1, "expired at")]
+    [InlineData(76, 14, "expires at")]
+    [InlineData(74, 16, null)]
+    [InlineData(336, 29, "expires at")]
+    [InlineData(334, 31, null)]
+    [InlineData(4, 2, null)]
+    public async Task The_status_warns_once_the_renewal_is_overdue_and_until_it_has_happened(double daysOld, double daysLeft, string? said)
+    {
+        Write("first", 2026, daysOld, daysLeft);
+        await using var server = await StartAsync("http://127.0.0.1:0;https://127.0.0.1:0");
+        using var http = new HttpClient { BaseAddress = new Uri(server.Addresses.First()) };
+
+        var warning = await FindWarningAsync();
+        Assert.Equal(said is null, warning is null);
+        Assert.Contains(said ?? "", warning ?? "", StringComparison.Ordinal);
+        Assert.Contains("\nsynod_certificate_remaining_seconds{", await http.GetStringAsync("/metrics"), StringComparison.Ordinal);
+
+        Write("renewed", 2027);
+        Assert.Null(await FindWarningAsync());
+
+        async Task<string?> FindWarningAsync() => (await Patient.Client(http).ReadStatusAsync()).Warnings
+            .SingleOrDefault(text => text.Contains("TLS certificate", StringComparison.Ordinal));
+    }
+
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
     private static async Task<string?> SeenAsync(SynodServer server)
@@ -48,12 +70,10 @@ public sealed class HttpsTests : IDisposable
     private Task<SynodServer> StartAsync(string urls) => SynodServer.StartAsync(
         new ServerOptions(Path.Combine(_root, "data"), urls) { Certificate = Certificate }, TextWriter.Null, default);
 
-    private void Write(string name, int year)
+    private void Write(string name, int year, double daysOld = 1, double daysLeft = 1_000)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=" + name, key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero), new DateTimeOffset(2099, 1, 1, 0, 0, 0, TimeSpan.Zero));
-        File.WriteAllText(Certificate, certificate.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+        var now = DateTimeOffset.UtcNow;
+        File.WriteAllText(Certificate, Certificates.CreatePem(name, now.AddDays(-daysOld), now.AddDays(daysLeft)));
         File.SetLastWriteTimeUtc(Certificate, new DateTime(year, 1, 1, 0, 0, 0, DateTimeKind.Utc));
     }
 }

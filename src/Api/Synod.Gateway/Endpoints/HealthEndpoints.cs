@@ -132,7 +132,8 @@ internal static class StatusEndpoints
         var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Trouble;
         var (backup, unread) = noted is null ? default : await noted;
         var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
-        string?[] warnings = [access.Trouble, tokens, readers, .. status.Warnings, unread];
+        var certificate = http.RequestServices.GetService<CertificateWarning>()?.Invoke();
+        string?[] warnings = [access.Trouble, tokens, readers, certificate, .. status.Warnings, unread];
         return Answers.Json(ResponseMapper.Of(status, await here, [.. warnings.OfType<string>()]) with
         {
             LastBackup = backup,

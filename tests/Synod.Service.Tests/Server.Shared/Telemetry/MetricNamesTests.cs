@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Globalization;
 using System.IO.Compression;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -108,6 +109,18 @@ public sealed partial class MetricNamesTests : IDisposable
     }
 
     [Fact]
+    public async Task The_gauges_of_a_certificate_count_seconds()
+    {
+        var lines = (await ReadMetricsAsync()).Split('\n');
+
+        Assert.Equal(90 * 86_400, ValueOf("synod_certificate_lifetime_seconds"));
+        Assert.InRange(ValueOf("synod_certificate_remaining_seconds"), 9 * 86_400, 10 * 86_400);
+
+        double ValueOf(string name) => double.Parse(
+            lines.Single(line => line.StartsWith(name + "{", StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
+    }
+
+    [Fact]
     public async Task Thousands_of_shards_have_a_series_each()
     {
         using var meter = new Meter(ShardTracing.Name);
@@ -167,6 +180,7 @@ public sealed partial class MetricNamesTests : IDisposable
         using var backedUp = new StoreMonitor(() => [], note, new WarningThresholds(), TimeProvider.System, NullLogger.Instance);
         using var tokens = new TroubleGauge(BackgroundWork.Tokens, () => null);
         using var gauges = new ShardGauges(() => [], () => [follower], () => false);
+        using var certificate = MonitorCertificate();
         await using var index = IndexDirectory.OpenCache(
             Path.Combine(_data, "cache"), new MemoryBlobs(), new BlobIndexOptions(new string('a', 32), new byte[32]));
         await index.HeightAsync(key, default);
@@ -178,6 +192,13 @@ public sealed partial class MetricNamesTests : IDisposable
         var metrics = await http.GetStringAsync("/metrics");
         await server.StopAsync();
         return metrics;
+    }
+
+    private CertificateMonitor MonitorCertificate()
+    {
+        var (path, now) = (Path.Combine(_data, "tls.pem"), DateTimeOffset.UtcNow);
+        File.WriteAllText(path, Certificates.CreatePem("ledger", now.AddDays(-80), now.AddDays(10)));
+        return new CertificateMonitor(CertificateFile.Open(path, null, "https://*", _ => { })!, TimeProvider.System, NullLogger.Instance);
     }
 
     [GeneratedRegex(@"\| `(synod_[^`]+)` \| `(Synod\w+)` \|")]
