@@ -154,7 +154,7 @@ const revoke = (key, isOwn) => ({
     label: `Revoke ${key.name}`, isGrave: true, writes: [{ method: 'DELETE', address: addressOf(key.name), doneIf: isOwn ? 401 : 404 }],
     shown: [
       await isLastAdministrator(key) && h('div.note.warning', h('strong', 'This is the last administrator key'),
-        h('p', 'Create another one first. Otherwise a new key needs access to the service’s store, or an administrator’s login.')),
+        h('p', 'Create another one first. Until then, only an administrator’s login or token can revoke it here.')),
       h('p', 'The service refuses this key from now on. ', isOwn && h('strong', 'It is your own key: you will be signed out.')),
       beforeAndAfter([['Permissions', key.may.join(', '), 'none']]),
     ],

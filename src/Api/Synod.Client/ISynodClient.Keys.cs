@@ -61,8 +61,9 @@ public partial interface ISynodClient
     /// <remarks>If the secret is lost, revoke the key and create another.</remarks>
     /// <returns>The key, with its <see cref="KeyDetails.Secret"/>.</returns>
     /// <exception cref="SynodProblemException">
-    /// <see cref="ProblemCodes.KeyConflict"/>: a key of this name exists, or a limit on keys is reached. A retry gets this code too,
-    /// including the client's own after a lost response.
+    /// <para><see cref="ProblemCodes.KeyConflict"/>: a key of this name exists, or a limit on keys is reached. A retry gets this code too,
+    /// including the client's own after a lost response.</para>
+    /// <para><see cref="ProblemCodes.Forbidden"/>: the key would outlast the client's own.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The key may have been created. Revoke it, and create another.</exception>
     /// <exception cref="NotSupportedException">An embedded ledger does not support this method.</exception>
@@ -72,8 +73,9 @@ public partial interface ISynodClient
     /// <param name="name">The key's name.</param>
     /// <returns>The first 200 of the remaining keys.</returns>
     /// <exception cref="SynodProblemException">
-    /// <see cref="ProblemCodes.KeyNotFound"/>: there is no such key. A retry gets this code too, including the client's own after a lost
-    /// response.
+    /// <para><see cref="ProblemCodes.KeyNotFound"/>: there is no such key. A retry gets this code too, including the client's own after a
+    /// lost response.</para>
+    /// <para><see cref="ProblemCodes.KeyConflict"/>: no other key that may administer lasts as long as this one.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The key may have been revoked. Call again.</exception>
     /// <exception cref="NotSupportedException">An embedded ledger does not support this method.</exception>

@@ -175,6 +175,7 @@ public sealed class KeyLogTests : IDisposable
         _secret = await CreateAsync($"admin {Data}");
         await using var server = await ServeAsync();
         await RunAsync("ledger create bank");
+        await RunAsync("key create successor --may administer");
         using var slow = new TcpClient("127.0.0.1", new Uri(_url).Port);
         using var answer = new StreamReader(slow.GetStream());
         await slow.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
@@ -196,13 +197,13 @@ public sealed class KeyLogTests : IDisposable
         var path = Path.Combine(Directory.CreateDirectory(_scratch.Data).FullName, "synod.lock");
         var held = File.Open(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
         var starting = Task.Run(() => SynodServer.StartAsync(new ServerOptions(_scratch.Data, _url), TextWriter.Null, default));
-        await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => StatusAsync("none")) is null);
+        await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => StatusAsync("")) is null);
 
-        var early = await StatusAsync("none");
+        var early = await StatusAsync("");
         await held.DisposeAsync();
         await using var server = await starting;
 
-        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK), (early, await StatusAsync("none")));
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.OK), (early, await StatusAsync("")));
     }
 
     private static string Payment(int id) => $$"""{"id": "t{{id}}", "transfers": [{"debit": "a", "credit": "b", "amount": "1"}]}""";

@@ -30,8 +30,11 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
     /// <summary>How the caller was identified.</summary>
     public CallerKind Kind => kind;
 
+    /// <summary>The key that the caller has sent; null for all other callers.</summary>
+    public AccessKey? Key { get; private init; }
+
     /// <summary>The <see cref="AccessKey.Rate"/> of the key.</summary>
-    public int? Rate { get; private init; }
+    public int? Rate => Key?.Rate;
 
     /// <summary>The time from which the caller's token is refused; the end of time for other callers.</summary>
     public DateTimeOffset AcceptedUntil { get; init; } = DateTimeOffset.MaxValue;
@@ -39,7 +42,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
     private string Noun => kind switch { CallerKind.Token => "token of", CallerKind.User => "user", _ => "key" };
 
     /// <summary>The caller who has sent a key.</summary>
-    public static Caller Of(AccessKey key) => new(key.Name, key.May) { Rate = key.Rate };
+    public static Caller Of(AccessKey key) => new(key.Name, key.May) { Key = key };
 
     /// <summary>The caller of a request that was admitted.</summary>
     public static Caller Of(HttpContext httpContext) => httpContext.Features.Get<Caller>() ?? Anyone;

@@ -46,7 +46,7 @@ internal static partial class KeyEndpoints
             Id = "RevokeKey",
             Tag = Tag,
             Summary = "Revokes a key, and lists the first 200 that are left",
-            Problems = [ProblemType.KeyNotFound, ProblemType.OutcomeUnknown],
+            Problems = [ProblemType.KeyNotFound, ProblemType.KeyConflict, ProblemType.OutcomeUnknown],
         });
         routes.MapDelete("/v1/authors/{name}", ForgetAsync).Produces<KeyList>().Document(new()
         {
@@ -135,6 +135,8 @@ internal static partial class KeyEndpoints
             call.Errors.AddAt("$.expiresAt", $"{end} has passed. Give a future time.");
         }
 
+        call.Errors.ThrowIfAny();
+        RequireCallerOutlasts(call, named, end, "Give it an expiry up to that time, or create it with a key that lasts longer.");
         var (key, secret) = await ChangeAsync(
             call, access => access.CreateAsync(named, may, rate, end, GateOf(call), call.Http.RequestAborted));
         Log(call, $"created the key '{named}'");
@@ -146,7 +148,7 @@ internal static partial class KeyEndpoints
     {
         var key = call.Path.Key(name);
         call.Errors.ThrowIfAny();
-        if (AccessOf(call).Keys is null || !await ChangeAsync(call, access => access.RevokeAsync(key, call.Http.RequestAborted)))
+        if (AccessOf(call).Keys is null || !await ChangeAsync(call, access => RevokeAsCallerAsync(access, key, call)))
         {
             return Answers.NotFound(ProblemType.KeyNotFound, $"There is no key '{key}'.");
         }
@@ -154,6 +156,11 @@ internal static partial class KeyEndpoints
         Log(call, $"revoked the key '{key}'");
         return FirstPage(call);
     }
+
+    // A token, a login and the silo's own code can still manage the keys when none is left.
+    private static Task<bool> RevokeAsCallerAsync(AccessControl access, string name, GatewayCall call) => call.Caller.Key is null
+        ? access.RevokeAsync(name, call.Http.RequestAborted)
+        : access.RevokeUnlessLastAdministratorAsync(name, call.Http.RequestAborted);
 
     private static async Task<IResult> ForgetAsync(string name, GatewayCall call)
     {
@@ -195,6 +202,15 @@ internal static partial class KeyEndpoints
     private static async Task<IResult> ImportAsync(GatewayCall call)
     {
         var records = await call.ReadObjectAsync(KeyInput.ReadImport);
+        call.Errors.ThrowIfAny();
+        foreach (var key in records.GroupBy(record => record.Author).Select(history => history.Last()))
+        {
+            if (key.Step == KeyStep.Created && !KeysOf(call).Knows(key.Author))
+            {
+                RequireCallerOutlasts(call, key.Name!, key.ExpiresAt, "Import it with a key that lasts longer.");
+            }
+        }
+
         var import = await ChangeAsync(call, access => access.MergeAsync(records, GateOf(call), call.Http.RequestAborted));
         var (added, revoked) = import;
         Log(call, $"imported {added.Count} keys" + string.Concat(revoked.Select(name => $", and revoked the key '{name}'")));
@@ -204,6 +220,17 @@ internal static partial class KeyEndpoints
             Revoked = revoked.Count > 0 ? revoked : null,
             MissingAcceptors = import.MissingAcceptors is [] ? null : import.MissingAcceptors,
         });
+    }
+
+    // Otherwise the holder of a key that expires would keep access through the keys that it has added.
+    private static void RequireCallerOutlasts(GatewayCall call, string name, Timestamp? end, string advice)
+    {
+        if (call.Caller.Key is { } own && !own.LastsUntil(end))
+        {
+            throw new ProblemException(new Problem(
+                ProblemType.Forbidden,
+                $"The key '{name}' would outlast your key '{own.Name}', which expires at {own.ExpiresAt}. {advice}"));
+        }
     }
 
     private static async Task<T> ChangeAsync<T>(GatewayCall call, Func<AccessControl, Task<T>> change)

@@ -72,7 +72,7 @@ internal sealed record ProblemType(int Status, string Name, string Title, bool W
 
     public static ProblemType OtherSite { get; } = new(403, "other-site", "A page of another web site may have sent this.");
     public static ProblemType KeyNotFound { get; } = new(404, "key-not-found", "There is no such key.");
-    public static ProblemType KeyConflict { get; } = new(409, "key-conflict", "The key exists, or there are too many.");
+    public static ProblemType KeyConflict { get; } = new(409, "key-conflict", "The keys do not allow this change.");
     public static ProblemType LedgerNotFound { get; } = new(404, "ledger-not-found", "There is no such ledger.");
     public static ProblemType AccountNotFound { get; } = new(404, "account-not-found", "There is no such account.");
     public static ProblemType TransactionNotFound { get; } = new(404, "transaction-not-found", "There is no such transaction.");

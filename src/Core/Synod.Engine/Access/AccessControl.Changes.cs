@@ -108,6 +108,28 @@ public sealed partial class AccessControl
         keys => keys.Named(name) is { } key ? [RecordNow(KeyStep.Revoked, key.Author, name)] : [], cancellationToken);
 
     /// <summary>
+    /// Revokes an API key like <see cref="RevokeAsync"/>, for a caller who may have no other way in than the keys. It keeps the
+    /// administrator's key that lasts longest, since no key can create one that outlasts it.
+    /// </summary>
+    /// <exception cref="KeyRefusedException">No other key that may administer lasts as long as this one.</exception>
+    /// <exception cref="StoreException">It may or may not have been revoked.</exception>
+    public async Task<bool> RevokeUnlessLastAdministratorAsync(string name, CancellationToken cancellationToken)
+    {
+        return await ChangeAsync(Revoke, cancellationToken) == ChangeOutcome.Changed;
+
+        KeyRecord[] Revoke(AccessKeys keys)
+        {
+            if (keys.Named(name) is not { } key)
+            {
+                return [];
+            }
+
+            RequireSuccessor(key, keys);
+            return [RecordNow(KeyStep.Revoked, key.Author, name)];
+        }
+    }
+
+    /// <summary>
     /// Prepares the erasure of a revoked key's name: call it before <see cref="ForgetAsync"/>. If a revoked key has this name, it moves all
     /// keys from the key document (one JSON text) to the key log (a chain of all changes). The document would keep no record of the erased
     /// key, so importing an older backup would make that key valid again.
@@ -328,6 +350,21 @@ public sealed partial class AccessControl
 
             return true;
         });
+    }
+
+    private void RequireSuccessor(AccessKey key, AccessKeys keys)
+    {
+        if (!Administers(key) || keys.Keys.Any(other => other.Name != key.Name && Administers(other) && other.LastsUntil(key.ExpiresAt)))
+        {
+            return;
+        }
+
+        var lasting = key.ExpiresAt is { } end ? $"until {end}" : "without expiry";
+        throw new KeyRefusedException(
+            $"'{key.Name}' is the last key that may administer {lasting}, so its revocation would lock you out. Create another such key "
+            + $"first, or revoke it on the service's host: run 'synod key revoke {key.Name} {StoreOption}'.");
+
+        bool Administers(AccessKey one) => !HasExpired(one.ExpiresAt) && one.May.Any(may => may.Covers(Right.Administer, null));
     }
 
     // A service that has stored such a key is known to read it.

@@ -198,6 +198,10 @@ public sealed record AccessKey(string Name, AuthorId Author, string Hash, Timest
     /// <summary>Who created or imported this key, as in <see cref="KeyRecord.By"/>.</summary>
     public AuthorId? CreatedBy { get; init; }
 
+    /// <summary>True if this key does not expire before a time.</summary>
+    /// <param name="end">The time; null for the end of time.</param>
+    public bool LastsUntil(Timestamp? end) => ExpiresAt is null || ExpiresAt >= end;
+
     /// <summary>True if the text is a valid key name: see <see cref="NameRule"/>.</summary>
     public static bool IsName(string? text) => Webhook.IsName(text);
 
