@@ -52,6 +52,7 @@ internal sealed class GatewayHost
             new CryptographicEntropy(), TimeProvider.System, isLocked: _provider is not null || options.FirstKey is not null)
         {
             Rates = new TransactionRates(TimeProvider.System, options.TransactionRate),
+            ReadsFirstKeyVariable = true,
             Keyless = options switch
             {
                 { IsOpen: true } => KeylessCallers.Everyone,

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -69,6 +70,7 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
         using var request = new HttpRequestMessage(HttpMethod.Parse(http.Request.Method), $"{_server}/{target.TrimStart('/')}");
         request.Headers.TryAddWithoutValidation("Authorization", http.Request.Headers.Authorization.AsEnumerable());
         request.Headers.TryAddWithoutValidation("Accept", http.Request.Headers.Accept.AsEnumerable());
+        MarkIfOfOtherUser(http, request.Headers);
         if (http.Request.ContentType is { } type)
         {
             request.Content = new StreamContent(http.Request.Body) { Headers = { ContentLength = http.Request.ContentLength } };
@@ -97,6 +99,7 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
     private async Task PreviewAsync(HttpContext http, PreviewKind kind)
     {
         using var transport = new HttpClient(_transport, disposeHandler: false) { BaseAddress = new Uri(_server + "/") };
+        MarkIfOfOtherUser(http, transport.DefaultRequestHeaders);
         var key = http.Request.Headers.Authorization.ToString().Split(' ') is [_, var sent] ? sent : null;
         try
         {
@@ -112,6 +115,15 @@ internal sealed partial class ConsoleRelay(Uri address, TimeProvider time) : IDi
         catch (Exception e) when (e is SynodException or ScratchException)
         {
             await RefuseAsync(http, (e as SynodProblemException)?.Status ?? 503, e.Message);
+        }
+    }
+
+    // A service without keys would otherwise serve every user of this machine as the one who runs this relay.
+    private static void MarkIfOfOtherUser(HttpContext http, HttpRequestHeaders passedOn)
+    {
+        if (!KeylessRequests.IsFromOwnUser(http))
+        {
+            passedOn.Via.Add(new ViaHeaderValue("1.1", "synod-console"));
         }
     }
 

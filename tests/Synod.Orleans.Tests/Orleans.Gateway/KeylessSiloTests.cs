@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
@@ -36,8 +37,8 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
     private WebApplication _silo = null!;
     private TlsOptions? _tls;
 
-    // While it is true, the gateway sees new connections as those of another machine.
-    private volatile bool _isRemote;
+    // While it is set, the gateway sees new connections as coming from there.
+    private volatile IPEndPoint? _source;
 
     [Theory]
     [InlineData(false)]
@@ -67,6 +68,32 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Bank.TillAsync(local));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Bank.TillAsync(remote));
         Assert.Equal(2, await Bank.TillAsync(await ConnectAsync(isRemote: true, Secret)));
+    }
+
+    [FactIf(Has.Linux | Has.Root)]
+    public async Task A_client_app_of_another_user_is_refused()
+    {
+        await StartAsync(Environments.Production);
+        using var ofOtherUser = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await ofOtherUser.ConnectAsync(IPAddress.Loopback, _gatewayPort);
+        OtherUser.Give(ofOtherUser);
+
+        await AssertRefusedAsync(await ConnectAsync((IPEndPoint?)ofOtherUser.LocalEndPoint, key: null), "its own user or root");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_client_app_with_a_key_is_refused_until_the_store_has_that_key(bool isOpen)
+    {
+        await StartAsync(Environments.Development, isOpen: isOpen);
+        var client = await ConnectAsync(isRemote: false, Secret);
+
+        await AssertRefusedAsync(client, "started on the wrong store", Secret);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await GetAsync(isForwarded: false, Secret)).Status);
+
+        await CreateKeyAsync();
+        Assert.Equal(0, await Bank.TillAsync(client));
     }
 
     [Fact]
@@ -130,6 +157,8 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
             Environments.Production, app => app.MapSynodGateway().RequireAuthorization(all => all.RequireAssertion(_ => true)));
 
         Assert.Equal(HttpStatusCode.OK, (await GetAsync(isForwarded: true)).Status);
+        Assert.Equal(HttpStatusCode.OK, (await GetAsync(isForwarded: true, "token-of-the-application")).Status);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await GetAsync(isForwarded: true, Secret)).Status);
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
@@ -155,12 +184,13 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
         return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), password: null);
     }
 
-    private static SynodClient ApiOf(IClusterClient client) => new(new ApiConnection().CreateClient(client.ServiceProvider));
+    private static SynodClient ApiOf(IClusterClient client, string? key = null) =>
+        new(new ApiConnection().CreateClient(client.ServiceProvider), new() { ApiKey = key });
 
-    private static async Task AssertRefusedAsync(IClusterClient client, string reason)
+    private static async Task AssertRefusedAsync(IClusterClient client, string reason, string? key = null)
     {
         var ofGrain = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Bank.SubmitAsync(client, Bank.Pay("gift")));
-        var ofApi = await Assert.ThrowsAsync<SynodProblemException>(() => ApiOf(client).ReadAccountAsync(Bank.Name, Bank.Till));
+        var ofApi = await Assert.ThrowsAsync<SynodProblemException>(() => ApiOf(client, key).ReadAccountAsync(Bank.Name, Bank.Till));
 
         Assert.Equal(401, ofApi.Status);
         foreach (var message in (string[])[ofGrain.Message, ofApi.Message])
@@ -192,7 +222,7 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
     {
         builder.Use(next => connection =>
         {
-            connection.RemoteEndPoint = _isRemote ? IPEndPoint.Parse("203.0.113.7:40000") : connection.RemoteEndPoint;
+            connection.RemoteEndPoint = _source ?? connection.RemoteEndPoint;
             return next(connection);
         });
         if (_tls is not null)
@@ -201,9 +231,12 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
         }
     }
 
-    private async Task<IClusterClient> ConnectAsync(bool isRemote, string? key = null)
+    private Task<IClusterClient> ConnectAsync(bool isRemote, string? key = null) =>
+        ConnectAsync(isRemote ? IPEndPoint.Parse("203.0.113.7:40000") : null, key);
+
+    private async Task<IClusterClient> ConnectAsync(IPEndPoint? source, string? key)
     {
-        _isRemote = isRemote;
+        _source = source;
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         builder.UseOrleansClient(client =>
         {

@@ -4,7 +4,7 @@ using Synod.Gateway.Tests;
 
 namespace Synod.Server.Tests;
 
-/// <summary>A server without keys behind a proxy on its own machine.</summary>
+/// <summary>Whom a server without keys serves on its own machine.</summary>
 public sealed class KeylessServerTests : IDisposable
 {
     private const string Payment = """{"id":"gift","transfers":[{"debit":"cash","credit":"ada","amount":"1"}]}""";
@@ -27,6 +27,7 @@ public sealed class KeylessServerTests : IDisposable
         var detail = problem.GetProperty("detail").GetString();
         Assert.Contains(reason, detail, StringComparison.Ordinal);
         Assert.Contains("'synod key create NAME --may administer --data DIR'", detail, StringComparison.Ordinal);
+        Assert.Contains("SYNOD_FIRST_KEY", detail, StringComparison.Ordinal);
         foreach (var path in (string[])["/v1/ledgers", "/v1/status", "/metrics"])
         {
             Assert.Equal((path, HttpStatusCode.Unauthorized), (path, (await client.GetAsync(path)).StatusCode));
@@ -53,6 +54,35 @@ public sealed class KeylessServerTests : IDisposable
         await PostAsync(client, "accounts", """[{"id":"cash","asset":"USD/2","normalSide":"debit"},{"id":"ada","asset":"USD/2"}]""");
 
         Assert.Equal(HttpStatusCode.Created, (await PostAsync(client, "transactions", Payment)).StatusCode);
+        await server.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("synod_unknown", false, HttpStatusCode.Unauthorized)]
+    [InlineData("synod_unknown", true, HttpStatusCode.Unauthorized)]
+    [InlineData("0123456789abcdef", false, HttpStatusCode.Unauthorized)]
+    [InlineData("token.of-a.proxy", true, HttpStatusCode.OK)]
+    [InlineData("", false, HttpStatusCode.OK)]
+    public async Task It_refuses_a_request_with_a_key(string sent, bool isOpen, HttpStatusCode expected)
+    {
+        await using var server = await SynodServer.StartAsync(Options with { IsOpen = isOpen }, TextWriter.Null, default);
+        using var client = ClientOf(server, isForwarded: false);
+        client.DefaultRequestHeaders.Authorization = new("Bearer", sent);
+
+        Assert.Equal(expected, (await client.GetAsync("/v1/ledgers")).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await client.GetAsync("/health/ready")).StatusCode);
+        await server.StopAsync();
+    }
+
+    [FactIf(Has.Linux | Has.Root)]
+    public async Task Another_user_of_its_machine_gets_only_the_health_checks()
+    {
+        await using var server = await SynodServer.StartAsync(Options, TextWriter.Null, default);
+        using var other = OtherUser.ClientOf(new Uri(server.Addresses.Single()));
+
+        await (await other.GetAsync("/v1/ledgers")).ProblemAsync(401, "unauthorized");
+        await (await PostAsync(other, "transactions", Payment)).ProblemAsync(401, "unauthorized");
+        Assert.Equal(HttpStatusCode.OK, (await other.GetAsync("/health/ready")).StatusCode);
         await server.StopAsync();
     }
 

@@ -71,6 +71,9 @@ internal sealed class AccessMiddleware(
         return authorization?.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) == true ? authorization[Scheme.Length..].Trim() : null;
     }
 
+    /// <summary>True if a request's credential may be a key. A provider's token has dots.</summary>
+    public static bool LooksLikeKey([NotNullWhen(true)] string? sent) => sent?.Contains('.', StringComparison.Ordinal) == false;
+
     /// <param name="mayLookUp">True to look an unknown key up in the store before it is refused.</param>
     private Task JudgeAsync(HttpContext httpContext, OperationDoc? doc, bool mayLookUp)
     {
@@ -126,8 +129,6 @@ internal sealed class AccessMiddleware(
 
         await JudgeAsync(httpContext, doc, mayLookUp: false);
     }
-
-    private static bool LooksLikeKey([NotNullWhen(true)] string? sent) => sent?.Contains('.', StringComparison.Ordinal) == false;
 
     private static bool IsRead(HttpRequest request) => HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
 

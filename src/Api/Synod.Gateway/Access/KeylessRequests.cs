@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Synod.Client;
 
@@ -10,7 +11,7 @@ internal static class KeylessRequests
         "Outside Development, MapSynodGateway() refuses every caller until the application has decided who may call. ";
 
     private const string NotOwnMachine =
-        "Until the application has decided who may call, MapSynodGateway() serves only its own machine, and no request through a proxy. ";
+        $"Until the application has decided who may call, MapSynodGateway() serves only {AccessControl.OwnCallers} ";
 
     private const string PolicyAdvice =
         "To give some users full access, call RequireAuthorization(policy) on its result, with a policy that asks for more than a login. ";
@@ -36,8 +37,17 @@ internal static class KeylessRequests
         _ => Undecided + EmbeddedAdvice,
     });
 
+    /// <summary>True unless the request's connection is known to come from a user other than this process's and root.</summary>
+    public static bool IsFromOwnUser(HttpContext http) =>
+        http.Features.Get<IConnectionSocketFeature>() is not { Socket: { } socket } || OwnMachine.IsOwnUserAt(socket);
+
     private static string? FindReason(HttpContext http, AccessControl access)
     {
+        if (HasKey(http))
+        {
+            return access.UnexpectedKeyRefusal;
+        }
+
         if (http.Features.Get<BufferedRequest>() is { } inMemory)
         {
             return inMemory.KeylessRefusal;
@@ -58,18 +68,41 @@ internal static class KeylessRequests
         };
     }
 
-    private static bool IsFromOwnMachine(HttpContext http)
+    private static bool HasKey(HttpContext http)
     {
+        var sent = AccessMiddleware.SentBy(http);
+        if (string.IsNullOrEmpty(sent))
+        {
+            return false;
+        }
+
+        // A first key may lack the prefix. But such a text may also be a token for the application or a proxy before the service.
+        return sent.StartsWith(AccessKey.Prefix, StringComparison.Ordinal)
+            || (AccessMiddleware.LooksLikeKey(sent) && http.User.Identity?.IsAuthenticated != true
+                && AccessDecisions.Of(http) != AccessDecision.Policy);
+    }
+
+    private static bool IsFromOwnMachine(HttpContext http) =>
+        !IsForwarded(http) && OwnMachine.IsSourceOf(http.Connection.RemoteIpAddress, http.Connection.LocalIpAddress) && IsFromOwnUser(http);
+
+    private static bool IsForwarded(HttpContext http)
+    {
+        // nginx with a bare proxy_pass adds no header, but speaks this version.
+        if (HttpProtocol.IsHttp10(http.Request.Protocol))
+        {
+            return true;
+        }
+
         var headers = http.Request.Headers;
         foreach (var name in ForwardingHeaders)
         {
             if (headers.ContainsKey(name))
             {
-                return false;
+                return true;
             }
         }
 
-        return OwnMachine.IsSourceOf(http.Connection.RemoteIpAddress, http.Connection.LocalIpAddress);
+        return false;
     }
 
     private static Problem? ProblemOf(string? reason) => reason is null ? null : new Problem(ProblemType.Unauthorized, reason);

@@ -15,7 +15,7 @@ internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions 
     private const string FetchSite = "Sec-Fetch-Site";
 
     // No site can have a name in these domains: RFC 6761, RFC 6762, RFC 8375, ICANN's .internal, and that of services in Kubernetes.
-    private static readonly string[] PrivateDomains = [".localhost", ".local", ".home.arpa", ".internal", ".svc"];
+    private static readonly string[] PrivateDomains = [".localhost", ".test", ".local", ".home.arpa", ".internal", ".svc"];
 
     private readonly HashSet<string> _names = new(
         $"{configuration[WebHostDefaults.ServerUrlsKey]};{options.PublicUrl}".Split(';').Select(HostOf).OfType<string>(),
@@ -36,7 +36,7 @@ internal sealed class WebPageGuard(IConfiguration configuration, GatewayOptions 
             $"The host name '{request.Host.Host}' is not allowed: a service without API keys guards against DNS rebinding. "
             + (options.IsInOwnSilo
                 ? "Name it in the application's setting AllowedHosts, where * does not count, "
-                : "Add it to --urls, --public-url or the environment variable AllowedHosts, ")
+                : $"Start it with the environment variable AllowedHosts='{request.Host.Host};localhost;127.0.0.1', ")
             + "or create a key (synod key create).")
         : null;
 

@@ -1,9 +1,7 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.HttpOverrides;
-using Synod.Client;
 
 namespace Synod.Gateway.Tests;
 
@@ -16,7 +14,6 @@ public sealed class KeylessTests
     [InlineData("127.0.0.9", "127.0.0.1", HttpStatusCode.OK)]
     [InlineData("::1", "::1", HttpStatusCode.OK)]
     [InlineData("::ffff:127.0.0.9", "::ffff:127.0.0.1", HttpStatusCode.OK)]
-    [InlineData("198.51.100.1", "198.51.100.1", HttpStatusCode.OK)]
     [InlineData("203.0.113.7", "198.51.100.1", HttpStatusCode.Unauthorized)]
     [InlineData("203.0.113.7", "127.0.0.1", HttpStatusCode.Unauthorized)]
     [InlineData("::ffff:203.0.113.7", "::ffff:198.51.100.1", HttpStatusCode.Unauthorized)]
@@ -26,16 +23,6 @@ public sealed class KeylessTests
         await using var host = await StartAsync(remote, local);
 
         Assert.Equal(expected, (await host.Client.GetAsync("/v1/ledgers")).StatusCode);
-    }
-
-    [Fact]
-    public void Every_address_of_this_machine_is_its_own()
-    {
-        var addresses = NetworkInterface.GetAllNetworkInterfaces()
-            .SelectMany(network => network.GetIPProperties().UnicastAddresses).ToList();
-
-        Assert.NotEmpty(addresses);
-        Assert.All(addresses, own => Assert.True(OwnMachine.IsSourceOf(own.Address.MapToIPv6(), IPAddress.Parse("198.51.100.1"))));
     }
 
     [Theory]
@@ -59,18 +46,21 @@ public sealed class KeylessTests
         }
     }
 
-    [Fact]
-    public async Task The_fast_path_takes_a_payment_only_without_a_forwarding_header()
+    [Theory]
+    [InlineData("HTTP/1.1", "X-Forwarded-For: 203.0.113.7\r\n")]
+    [InlineData("HTTP/1.1", "Authorization: Bearer synod_unknown\r\n")]
+    [InlineData("HTTP/1.0", "")]
+    public async Task The_fast_path_takes_no_payment_through_a_proxy_or_with_a_key(string protocol, string header)
     {
         const string Body = """{"id":"gift","transfers":[{"debit":"cash","credit":"customers:42","amount":"1"}]}""";
         await using var host = await TwoPathHost.StartAsync(hasFastPath: true);
 
-        Assert.StartsWith("HTTP/1.1 401", await PayAsync("X-Forwarded-For: 203.0.113.7\r\n"), StringComparison.Ordinal);
-        Assert.StartsWith("HTTP/1.1 201", await PayAsync(""), StringComparison.Ordinal);
+        Assert.StartsWith("HTTP/1.1 401", await PayAsync(protocol, header), StringComparison.Ordinal);
+        Assert.StartsWith("HTTP/1.1 201", await PayAsync("HTTP/1.1", ""), StringComparison.Ordinal);
         Assert.Equal(1, host.FastRequests);
 
-        Task<string> PayAsync(string header) => host.SendAsync(Encoding.ASCII.GetBytes(
-            $"POST /v1/ledgers/bank/transactions HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n{header}"
+        Task<string> PayAsync(string version, string lines) => host.SendAsync(Encoding.ASCII.GetBytes(
+            $"POST /v1/ledgers/bank/transactions {version}\r\nHost: localhost\r\nConnection: close\r\n{lines}"
             + $"Content-Type: application/json\r\nContent-Length: {Body.Length}\r\n\r\n{Body}"));
     }
 

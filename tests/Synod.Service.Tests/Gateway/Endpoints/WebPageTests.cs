@@ -57,6 +57,7 @@ public class WebPageTests
     [InlineData("site.example.com.:5080", false)]
     [InlineData("LEDGER.example.com:5080", true)]
     [InlineData("ledger", true)]
+    [InlineData("ledger.test", true)]
     [InlineData("localhost:5080", true)]
     [InlineData("192.168.0.7:5080", true)]
     [InlineData("[fd00::7]:5080", true)]
@@ -72,7 +73,9 @@ public class WebPageTests
         Assert.Equal(isAnswered ? 200 : 403, (int)answer.StatusCode);
         if (!isAnswered)
         {
-            Assert.Contains("AllowedHosts", await answer.TextAsync(), StringComparison.Ordinal);
+            var detail = (await answer.JsonAsync()).GetProperty("detail").GetString();
+            Assert.Contains($"AllowedHosts='{name.Split(':')[0]};localhost;127.0.0.1'", detail, StringComparison.Ordinal);
+            Assert.DoesNotContain("--public-url", detail, StringComparison.Ordinal);
         }
 
         Assert.Equal(200, (int)(await SendAsync(host, HttpMethod.Get, "/health/ready", ("Host", name))).StatusCode);

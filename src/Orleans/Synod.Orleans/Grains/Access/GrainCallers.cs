@@ -39,8 +39,7 @@ internal sealed class GrainCallers(ClusterPorts ports, KeylessCalls keyless)
         sent is string secret && Access?.Keys?.Find(secret) is { } key && Access.Admits(key.Hash) ? key : null;
 
     /// <summary>True if a client app would be refused for a key that another silo may just have created.</summary>
-    public bool MayBeNew(string secret) =>
-        Access is { } access && access.MayBeNew(secret) && (access.Keys is not null || keyless.FindRefusal(access) is not null);
+    public bool MayBeNew(string secret) => Access?.MayBeNew(secret) == true;
 
     /// <summary>Returns the API key that a client app has sent; null if the store has never had a key, and so requires none.</summary>
     /// <exception cref="UnauthorizedAccessException">
@@ -51,7 +50,7 @@ internal sealed class GrainCallers(ClusterPorts ports, KeylessCalls keyless)
     {
         if (Access is not { Keys: { } keys } access)
         {
-            keyless.Require(Access);
+            keyless.Require(Access, hasKey: sent is string { Length: > 0 });
             return null;
         }
 

@@ -8,8 +8,8 @@ namespace Synod.Grains;
 internal sealed class KeylessCalls(Func<LedgerSilos> findSilos)
 {
     /// <summary>
-    /// The request context entry that <see cref="RemoteConnections"/> puts into each message from another machine. A client can add it, but
-    /// cannot remove it.
+    /// The request context entry that <see cref="RemoteConnections"/> puts into each message from another machine or user. A client can add
+    /// it, but cannot remove it.
     /// </summary>
     public const string RemoteMark = "synod.remote";
 
@@ -44,10 +44,12 @@ internal sealed class KeylessCalls(Func<LedgerSilos> findSilos)
     }
 
     /// <summary>Requires that the current call is admitted while the cluster has no keys.</summary>
+    /// <param name="hasKey">True if the call has an API key.</param>
     /// <exception cref="UnauthorizedAccessException">It is not.</exception>
-    public void Require(AccessControl? access)
+    public void Require(AccessControl? access, bool hasKey)
     {
-        if (FindRefusal(access) is { } refusal)
+        var refusal = hasKey ? access?.UnexpectedKeyRefusal : FindRefusal(access);
+        if (refusal is not null)
         {
             throw new UnauthorizedAccessException(refusal);
         }

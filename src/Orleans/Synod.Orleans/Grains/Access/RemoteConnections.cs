@@ -9,8 +9,8 @@ using Synod.Client;
 namespace Synod.Grains;
 
 /// <summary>
-/// Puts <see cref="KeylessCalls.RemoteMark"/> into each message that reaches Orleans' gateway from another machine, in a silo that has
-/// started without keys.
+/// Puts <see cref="KeylessCalls.RemoteMark"/> into each message that reaches Orleans' gateway from another machine or user, in a silo
+/// that has started without keys.
 /// </summary>
 /// <remarks>
 /// A grain call filter does not see a call's connection, and a client chooses the sender that its messages name. To close such connections
@@ -30,9 +30,19 @@ internal static class RemoteConnections
         });
 
     private static void MarkIfRemote(IConnectionBuilder builder) => builder.Use(next => connection =>
-        OwnMachine.IsSourceOf((connection.RemoteEndPoint as IPEndPoint)?.Address, (connection.LocalEndPoint as IPEndPoint)?.Address)
-            ? next(connection)
-            : MarkAsync(connection, next, builder.ApplicationServices));
+        IsOwn(connection) ? next(connection) : MarkAsync(connection, next, builder.ApplicationServices));
+
+    private static bool IsOwn(ConnectionContext connection)
+    {
+        if (connection is not { RemoteEndPoint: IPEndPoint remote, LocalEndPoint: IPEndPoint local })
+        {
+            return true;
+        }
+
+        // A test cluster's connections are in memory. They have addresses, but no socket.
+        var isInMemory = connection.GetType().Assembly.GetName().Name == "Orleans.TestingHost";
+        return OwnMachine.IsSourceOf(remote.Address, local.Address) && (isInMemory || OwnMachine.IsOwnUserAt(remote, local));
+    }
 
     private static async Task MarkAsync(ConnectionContext connection, ConnectionDelegate next, IServiceProvider services)
     {
