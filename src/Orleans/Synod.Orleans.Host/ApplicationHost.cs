@@ -20,6 +20,7 @@ internal sealed class ApplicationHost : ISiloHosts
     private readonly IClusterKind _kind;
     private readonly TextWriter _output;
     private readonly StartingServer _starting;
+    private readonly ReminderPause _reminders;
     private readonly WebApplication _app;
 
     // Null if the application has no grains, or a default storage of its own.
@@ -33,6 +34,7 @@ internal sealed class ApplicationHost : ISiloHosts
         _kind = kind;
         _output = output;
         _starting = new StartingServer(host);
+        _reminders = new ReminderPause(output.WriteLine);
 
         var builder = host.CreateBuilder();
         AddLedger(builder, options, kind, host);
@@ -75,9 +77,11 @@ internal sealed class ApplicationHost : ISiloHosts
         }
 
         await _starting.ListenAsync(Services.GetRequiredService<ILedgerService>());
+        var store = _kind.Store;
+        await store.RunStartStepAsync(() => _reminders.LoadAsync(store.BackupNote!, cancellationToken), cancellationToken);
         if (_grainState is not null)
         {
-            await _grainState.PrepareAsync(_kind.ServiceId, _kind.Store.BackupNote!, _output.WriteLine, cancellationToken);
+            await _grainState.PrepareAsync(_kind.ServiceId, store.Origin, store.BackupNote!, _output.WriteLine, cancellationToken);
         }
 
         await _app.StartAsync(cancellationToken);
@@ -126,7 +130,7 @@ internal sealed class ApplicationHost : ISiloHosts
         builder.Services.AddSingleton<IStartupFilter, PublicAddress>();
         builder.UseOrleans(silo =>
         {
-            silo.AddSynod(options, kind, host.Access, host.Certificate).AddSynodClient();
+            silo.AddSynod(options, kind, host.Access, host.Certificate).AddSynodClient().AddOutgoingGrainCallFilter(_reminders);
             if (isTraced)
             {
                 silo.AddActivityPropagation();

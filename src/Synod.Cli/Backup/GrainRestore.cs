@@ -80,6 +80,21 @@ internal sealed class GrainRestore : IAsyncDisposable
         return commit?.GrainOutcome == GrainOutcome.LeftOut ? "left out by --without-grain-storage" : newest?.ToString();
     }
 
+    /// <summary>Refuses a place that the silos of another store use, although it has no rows of theirs yet.</summary>
+    /// <param name="origin">The prefix of origins that a replacement keeps; null for a copy.</param>
+    public async Task RequireNoOtherOwnerAsync(string? origin, CancellationToken cancel)
+    {
+        // A replacement goes on where its original's silos were.
+        var noted = origin is null ? null : Address;
+        if (await _target.FindOtherOwnerAsync(_serviceId, origin, noted, cancel) is { } owner)
+        {
+            throw new CliException(ExitCode.Refused, $"The grain storage '{Address}' belongs to {owner}. Name an empty place.");
+        }
+    }
+
+    /// <summary>Records the store that the written rows belong to.</summary>
+    public Task GiveToAsync(string origin, CancellationToken cancel) => _target.WriteOwnerAsync(_serviceId, origin, cancel);
+
     public async Task WriteAsync(CommandSession session)
     {
         await _target.RestoreAsync(_serviceId, _tables, _spool.Rows, session.Cancel);

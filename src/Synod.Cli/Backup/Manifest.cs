@@ -61,6 +61,13 @@ internal sealed record Manifest(
     /// <inheritdoc cref="Cli.GrainOutcome"/>
     public GrainOutcome? GrainOutcome { get; init; }
 
+    /// <summary>True if the store is a test copy whose reminders are paused. They stay paused in a store that replaces it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RemindersArePaused { get; init; }
+
+    /// <summary>The id of the store that the last run has read; null before version 3.0.</summary>
+    public string? StoreId { get; init; }
+
     /// <summary>A warning if later runs have saved the ledgers but not the callers' keys; otherwise null.</summary>
     internal string? StaleAccess => AccessRenewed is { } renewed && renewed < Completed
         ? $"The backup's API keys date from {Timestamp.From(renewed)}, because later runs could not save them. "

@@ -10,6 +10,7 @@ internal sealed class SavedGrains : IDisposable
     private GrainSpool? _spool;
     private GrainOutcome? _outcome;
     private string? _address;
+    private bool? _areRemindersPaused;
 
     private SavedGrains(TimeProvider clock) => _clock = clock;
 
@@ -27,7 +28,9 @@ internal sealed class SavedGrains : IDisposable
     {
         try
         {
-            return new(clock) { _outcome = GrainOutcome.LeftOut, _address = await reader.BackupNote.ReadGrainStorageAsync(cancel) };
+            var grains = new SavedGrains(clock) { _outcome = GrainOutcome.LeftOut };
+            await grains.ReadNotesAsync(reader.BackupNote, cancel);
+            return grains;
         }
         catch (StoreException e)
         {
@@ -44,11 +47,11 @@ internal sealed class SavedGrains : IDisposable
         var grains = new SavedGrains(clock);
         try
         {
-            grains._address = await reader.BackupNote.ReadGrainStorageAsync(cancel);
+            await grains.ReadNotesAsync(reader.BackupNote, cancel);
             if ((given ?? await FindAmongAsync(stores, grains._address)) is { } connection)
             {
                 await using var place = IGrainStateStore.Of(connection);
-                await grains.ReadAsync(place, reader.ServiceId!, cancel);
+                await grains.ReadAsync(place, reader.ServiceId!, reader.Origin!, cancel);
             }
 
             return grains;
@@ -69,6 +72,7 @@ internal sealed class SavedGrains : IDisposable
     /// <summary>Uploads the copy after a complete run, and returns the manifest that lists it. A failure keeps earlier copies.</summary>
     public Manifest AddTo(Manifest manifest, SegmentWriter writer)
     {
+        manifest = manifest with { RemindersArePaused = _areRemindersPaused ?? manifest.RemindersArePaused };
         if (_outcome == GrainOutcome.Failed)
         {
             return manifest with { GrainOutcome = _outcome, GrainStorage = _address ?? manifest.GrainStorage };
@@ -104,7 +108,13 @@ internal sealed class SavedGrains : IDisposable
             $"The silos keep it in '{noted}'. Pass their --grain-storage, or --without-grain-storage if you back it up in another way.");
     }
 
-    private async Task ReadAsync(IGrainStateStore place, string serviceId, CancellationToken cancel)
+    private async Task ReadNotesAsync(IBackupNote note, CancellationToken cancel)
+    {
+        _address = await note.ReadGrainStorageAsync(cancel);
+        _areRemindersPaused = await note.ReadRestoreNoteAsync(RestoreNote.PausedReminders, cancel) is not null;
+    }
+
+    private async Task ReadAsync(IGrainStateStore place, string serviceId, string origin, CancellationToken cancel)
     {
         var tables = await GrainTables.OfAsync(place, serviceId, cancel);
         if (place.FindLoss(tables, _address) is { } loss)
@@ -126,6 +136,7 @@ internal sealed class SavedGrains : IDisposable
                 $"The rows in '{place.Address}' are outdated, because the silos have moved to '{_address}'. Pass their --grain-storage.");
         }
 
+        await place.RequireOwnAsync(serviceId, origin, _address, cancel);
         _address ??= place.Address;
         _spool = new GrainSpool();
         await place.ReadAsync(serviceId, _spool.Add, cancel);

@@ -125,6 +125,8 @@ internal sealed partial class SegmentWriter : IBackupTarget
             return (run, null);
         }
 
+        _manifest = _manifest with { StoreId = store.Sets is null ? null : $"{store.Sets.Store:x32}" };
+
         // After a fault, a ledger may be older than the state of its grains.
         if (run.Faults.Count == 0 && Grains is not null)
         {

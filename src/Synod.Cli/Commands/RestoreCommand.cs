@@ -240,6 +240,11 @@ internal static class RestoreCommand
                 $"'{key}' already exists. Without --replace, the restore creates a new signing key: give --key a new file name.");
         }
 
+        if (grains is not null)
+        {
+            await grains.RequireNoOtherOwnerAsync(original is null ? null : run.Origin.Prefix, session.Cancel);
+        }
+
         PemCheckpointSigner? signer = null;
         try
         {
@@ -263,6 +268,7 @@ internal static class RestoreCommand
             if (grains is not null)
             {
                 await grains.WriteAsync(session);
+                await grains.GiveToAsync(store.Origin, session.Cancel);
                 await store.BackupNote.WriteGrainStorageAsync(grains.Address, session.Cancel);
             }
             else if (original is not null && source.Segments?.Commit.GrainStorage is { } address)
@@ -273,6 +279,7 @@ internal static class RestoreCommand
                     + "To go on without it, run 'synod grain-storage forget'.");
             }
 
+            await RestoreNotes.WriteAsync(session, store.BackupNote, source.Segments?.Commit, isReplacement: original is not null);
             await store.EndRestoreAsync(session.Cancel);
             if (store.Home is not null && store.Acceptors.DistinctBy(one => one.Endpoint).Count() > 1)
             {

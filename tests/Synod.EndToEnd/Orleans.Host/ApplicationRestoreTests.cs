@@ -23,6 +23,8 @@ public sealed class ApplicationRestoreTests : IDisposable
 
     private string SigningKey => _scratch["signing.key"];
 
+    private string CopyKey => _scratch["copy.key"];
+
     public void Dispose() => _scratch.Dispose();
 
     [TheoryIf(Has.Azurite | Has.Postgres)]
@@ -90,6 +92,58 @@ public sealed class ApplicationRestoreTests : IDisposable
         await grains.DropGrainTablesAsync();
         await RunAsync(ExitCode.Ok, "grain-storage", "forget", "--store", server.Connection);
         await RunAsync(ExitCode.Ok, backup);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_test_copy_is_refused_on_the_originals_grain_storage_until_it_adopts_it()
+    {
+        var (original, copy) = (await StartAsync(Postgres), await StartAsync(Postgres));
+        await UseShopAsync(OptionsOf(original), _ => Task.CompletedTask);
+        await RunAsync(ExitCode.Ok, BackupOf(original));
+        string[] restore = ["restore", Backup, "--store", copy.Connection, "--key", CopyKey];
+        string[] shared = ["--store", copy.Connection, "--grain-storage", original.Connection];
+
+        await original.SqlAsync("delete from synod_grains.grain_state where service_id = 'synod'");
+        await original.SqlAsync("delete from synod_grains.grain_reminders where service_id = 'synod'");
+        Assert.Contains("belongs to", (await RunAsync(ExitCode.Refused, [.. restore, "--grain-storage", original.Connection])).Error);
+        await RunAsync(ExitCode.Ok, restore);
+        await AssertStartIsRefusedAsync(OptionsOf(copy, original, CopyKey), "belongs to the store with the origin");
+        Assert.Contains("belongs to", (await RunAsync(ExitCode.Unavailable, ["backup", "-o", _scratch["own"], .. shared])).Error);
+
+        await RunAsync(ExitCode.Ok, ["grain-storage", "adopt", .. shared]);
+        await UseShopAsync(OptionsOf(copy, original, CopyKey), _ => Task.CompletedTask);
+    }
+
+    [FactIf(Has.Postgres)]
+    public async Task A_test_copy_and_its_replacement_fire_no_reminder_until_they_are_asked_to()
+    {
+        var (original, copy, second) = (await StartAsync(Postgres), await StartAsync(Postgres), await StartAsync(Postgres));
+        await UseShopAsync(OptionsOf(original), async app =>
+        {
+            // The empty wallet cannot pay its first fee, so the next tick charges it.
+            await Wallet(app, "bob").StartPlanAsync();
+            await Wallet(app, "bob").TopUpAsync("1", 7m);
+        });
+        await original.SqlAsync("update synod_grains.grain_reminders set start_at = now(), period = '1 second' where service_id = 'synod'");
+        await RunAsync(ExitCode.Ok, BackupOf(original));
+        Assert.Contains("fire no reminders", (await RestoreAsync(Backup, copy)).Error);
+        await using (var silo = await HostedSilo.StartShopAsync(OptionsOf(copy, key: CopyKey)))
+        {
+            await Eventually.TrueAsync(() => silo.Process.Output.Contains("a reminder is due", StringComparison.Ordinal));
+            using var app = await silo.ConnectAsync(FirstKey);
+            Assert.Equal(7_00, (await Wallet(app, "bob").ReadAsync()).Balance);
+            await RunAsync(ExitCode.Ok, "backup", "--store", copy.Connection, "-o", _scratch["own"]);
+        }
+
+        Assert.Contains("fire no reminders", (await RestoreAsync(_scratch["own"], second, "--replace", "--after-loss")).Error);
+        await RunAsync(ExitCode.Ok, "grain-storage", "resume-reminders", "--store", second.Connection);
+
+        await UseShopAsync(
+            OptionsOf(second, key: CopyKey),
+            app => Eventually.TrueAsync(async () => (await Wallet(app, "bob").ReadAsync()).Balance == 2_00));
+
+        Task<CliRun> RestoreAsync(string backup, GrainBackend to, params string[] more) => RunAsync(
+            ExitCode.Ok, ["restore", backup, "--store", to.Connection, "--grain-storage", to.Connection, "--key", CopyKey, .. more]);
     }
 
     [FactIf(Has.Postgres)]
@@ -230,11 +284,11 @@ public sealed class ApplicationRestoreTests : IDisposable
         await ReadInboxAsync(app, "ada", 3);
     }
 
-    private static async Task AssertStartIsRefusedAsync(string[] options)
+    private static async Task AssertStartIsRefusedAsync(string[] options, string words = "has no table of grain state")
     {
         var (exitCode, _, error) = await Tool.TryAsync(HostedSilo.ShopCommand(
             [.. options, "--urls", "http://127.0.0.1:0", "--silo-port", Ports.Free(), "--gateway-port", Ports.Free()]));
-        Assert.True(exitCode == 1 && error.Contains("has no table of grain state", StringComparison.Ordinal), error);
+        Assert.True(exitCode == 1 && error.Contains(words, StringComparison.Ordinal), error);
     }
 
     private static IWallet Wallet(IHost app, string owner) =>
@@ -264,9 +318,9 @@ public sealed class ApplicationRestoreTests : IDisposable
         Assert.Equal(0, await silo.Process.StopAsync());
     }
 
-    private string[] OptionsOf(GrainBackend store, GrainBackend? grains = null) =>
+    private string[] OptionsOf(GrainBackend store, GrainBackend? grains = null, string? key = null) =>
     [
-        "--store", store.Connection, "--grain-storage", (grains ?? store).Connection, "--key", SigningKey, "--alone",
+        "--store", store.Connection, "--grain-storage", (grains ?? store).Connection, "--key", key ?? SigningKey, "--alone",
         "--first-key", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(FirstKey))),
     ];
 

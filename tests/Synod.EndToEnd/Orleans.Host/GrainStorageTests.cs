@@ -18,6 +18,7 @@ namespace Synod.Silo.Tests;
 public sealed class GrainStorageTests : IAsyncLifetime
 {
     private const string Service = "shop";
+    private const string Origin = "shop.example";
     private const Has Both = Has.Azurite | Has.Postgres;
 
     private static readonly GrainId Ada = Wallet("ada");
@@ -255,22 +256,22 @@ public sealed class GrainStorageTests : IAsyncLifetime
     {
         await StartAsync(kind);
         var note = new Note();
-        await _place.PrepareAsync(Service, note, Assert.Fail, default);
+        await _place.PrepareAsync(Service, Origin, note, Assert.Fail, default);
         await Parallel.ForAsync(0, 200, async (number, _) => await WriteAsync(Wallet($"{number}"), new([]), "saved"));
         List<GrainRow> rows = [];
         await _place.ReadAsync(Service, rows.Add, default);
         await _server.DropGrainTablesAsync();
-        await _place.PrepareAsync("other", new Note(), Assert.Fail, default);
+        await _place.PrepareAsync("other", Origin, new Note(), Assert.Fail, default);
         _storage = OpenStorage("other");
         await WriteAsync(Ada, new([]), "of another service");
 
         var failing = rows.Select((row, number) => number < 150 ? row : throw new NotSupportedException());
         await Assert.ThrowsAsync<NotSupportedException>(() => _place.RestoreAsync(Service, GrainTables.Both, failing, default));
-        var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync(Service, note, Assert.Fail, default));
+        var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync(Service, Origin, note, Assert.Fail, default));
         Assert.Contains(refusal, refused.Message, StringComparison.Ordinal);
 
         await _place.RestoreAsync(Service, (await GrainTables.OfAsync(_place, Service, default)).Lost, [rows[^1]], default);
-        await _place.PrepareAsync(Service, note, Assert.Fail, default);
+        await _place.PrepareAsync(Service, Origin, note, Assert.Fail, default);
         List<GrainRow> restored = [];
         await _place.ReadAsync(Service, restored.Add, default);
         Assert.Equal([rows[^1]], restored);
@@ -286,15 +287,47 @@ public sealed class GrainStorageTests : IAsyncLifetime
         var note = new Note();
         await note.WriteGrainStorageAsync("elsewhere", default);
 
-        var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync("other", note, Assert.Fail, default));
+        var refused = await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync("other", Origin, note, Assert.Fail, default));
         Assert.Contains("had one in 'elsewhere'", refused.Message, StringComparison.Ordinal);
         Assert.Equal("elsewhere", await note.ReadGrainStorageAsync(default));
 
         List<string> reports = [];
-        await _place.PrepareAsync(Service, note, reports.Add, default);
+        await _place.PrepareAsync(Service, Origin, note, reports.Add, default);
         Assert.Contains("has recorded 'elsewhere'", Assert.Single(reports), StringComparison.Ordinal);
         Assert.Equal(_place.Address, await note.ReadGrainStorageAsync(default));
         Assert.Equal(_place.Address, await _place.ReadMarkedAddressAsync(Service, default));
+    }
+
+    [TheoryIf(Both)]
+    [InlineData(Tables)]
+    [InlineData(Postgres)]
+    public async Task A_place_admits_its_store_in_any_timeline_and_no_other(string kind)
+    {
+        await StartAsync(kind);
+
+        var refused = await Assert.ThrowsAsync<GrainStateException>(
+            () => _place.PrepareAsync(Service, "synod/copy", new Note(), Assert.Fail, default));
+
+        Assert.Contains($"belongs to the store with the origin {Origin}", refused.Message, StringComparison.Ordinal);
+        await _place.PrepareAsync(Service, Origin + "/timeline-7c41e0a9", new Note(), Assert.Fail, default);
+    }
+
+    [TheoryIf(Both)]
+    [InlineData(Tables)]
+    [InlineData(Postgres)]
+    public async Task A_place_of_version_2_goes_to_the_store_that_has_used_it_although_a_copy_starts_first(string kind)
+    {
+        await StartAsync(kind);
+        await _place.MarkAsync("other", default);
+        var (original, copy) = (new Note(), new Note());
+        await original.WriteGrainStorageAsync(_place.Address, default);
+
+        await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync("other", "synod/copy", copy, Assert.Fail, default));
+        await copy.WriteGrainStorageAsync("its own", default);
+        await Assert.ThrowsAsync<GrainStateException>(() => _place.PrepareAsync("other", "synod/copy", copy, Assert.Fail, default));
+        await _place.PrepareAsync("other", Origin, original, Assert.Fail, default);
+
+        Assert.Equal(Origin, await _place.ReadOwnerAsync("other", default));
     }
 
     [FactIf(Has.Postgres)]
@@ -302,14 +335,15 @@ public sealed class GrainStorageTests : IAsyncLifetime
     {
         await using var server = await PostgresServer.CreateAsync();
         await using var wrong = IGrainStateStore.Of(server.Url.Replace(PostgresServer.Password, "guess", StringComparison.Ordinal));
-        var refusal = await Assert.ThrowsAsync<GrainStateException>(() => wrong.PrepareAsync(Service, new Note(), Assert.Fail, default));
+        var refusal = await Assert.ThrowsAsync<GrainStateException>(
+            () => wrong.PrepareAsync(Service, Origin, new Note(), Assert.Fail, default));
         Assert.Contains("password authentication failed", refusal.Message, StringComparison.Ordinal);
 
         await OpenAsync(server.Url);
         await server.StopAsync();
         await Assert.ThrowsAsync<OrleansException>(() => ReadAsync(Ada));
         var waits = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var start = _place.PrepareAsync(Service, new Note(), _ => waits.TrySetResult(), default);
+        var start = _place.PrepareAsync(Service, Origin, new Note(), _ => waits.TrySetResult(), default);
         await Task.WhenAny(waits.Task, start);
         await server.StartAsync();
 
@@ -361,7 +395,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
 
         // Silos may start at the same time.
         var note = new Note();
-        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => _place.PrepareAsync(Service, note, Assert.Fail, default)));
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => _place.PrepareAsync(Service, Origin, note, Assert.Fail, default)));
         _storage = OpenStorage(Service);
     }
 

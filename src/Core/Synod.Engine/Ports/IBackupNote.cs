@@ -32,4 +32,23 @@ public interface IBackupNote
     /// <exception cref="StoreException">It may or may not have been replaced.</exception>
     ValueTask WriteGrainStorageAsync(string? address, CancellationToken cancellationToken) =>
         throw new NotSupportedException("Only a store on tables or PostgreSQL has a grain storage.");
+
+    /// <summary>Reads a note that the store's restore has left; null if there is none.</summary>
+    /// <exception cref="StoreException">It cannot be read now.</exception>
+    ValueTask<string?> ReadRestoreNoteAsync(RestoreNote note, CancellationToken cancellationToken) => default;
+
+    /// <summary>Replaces a note of the store's restore; null clears it.</summary>
+    /// <exception cref="StoreException">It may or may not have been replaced.</exception>
+    ValueTask WriteRestoreNoteAsync(RestoreNote note, string? text, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("Only a store on tables or PostgreSQL has notes of its restore.");
+}
+
+/// <summary>The notes that a restore leaves for the processes of the new store.</summary>
+public enum RestoreNote
+{
+    /// <summary>Any text means that the store is a test copy, whose silos fire no reminders.</summary>
+    PausedReminders,
+
+    /// <summary>The id of the store that this one has replaced, until its index in blobs is deleted.</summary>
+    ReplacedStore,
 }

@@ -32,10 +32,12 @@ internal static class GrainStateStart
     /// Creates and marks the tables at the service's first start, and notes their address in the store. It waits through an outage as long
     /// as a start waits for its store.
     /// </summary>
+    /// <param name="origin">The prefix of the store's origins.</param>
     /// <param name="report">Is told each new cause of a wait, and a change of the address.</param>
-    /// <exception cref="GrainStateException">The place cannot be used, or is not the one that the store has noted.</exception>
+    /// <exception cref="GrainStateException">The place cannot be used, is another store's, or lacks the store's state.</exception>
     public static Task PrepareAsync(
-        this IGrainStateStore place, string serviceId, IBackupNote note, Action<string> report, CancellationToken cancellationToken) =>
+        this IGrainStateStore place, string serviceId, string origin, IBackupNote note, Action<string> report,
+        CancellationToken cancellationToken) =>
         new StartRetries(report) { AssumesOutage = true }.RunAsync(
             async () =>
             {
@@ -47,11 +49,13 @@ internal static class GrainStateStart
                     throw new GrainStateException(loss);
                 }
 
+                await place.RequireOwnAsync(serviceId, origin, noted, cancellationToken);
                 if (tables.Any(TableContent.Absent))
                 {
                     await place.CreateTablesAsync(cancellationToken);
                 }
 
+                await place.WriteOwnerAsync(serviceId, origin, cancellationToken);
                 await place.MarkAsync(serviceId, cancellationToken);
                 if (place.FindMove(noted) is { } move)
                 {

@@ -52,6 +52,14 @@ internal interface IGrainStateStore : IAsyncDisposable
     /// <summary>The address under which a silo has last started on this table of states; null if none has.</summary>
     Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken);
 
+    /// <summary>The origin of the store that the service's rows belong to; null if none is recorded.</summary>
+    /// <remarks>The table of states must exist.</remarks>
+    Task<string?> ReadOwnerAsync(string serviceId, CancellationToken cancellationToken);
+
+    /// <summary>Records the origin of the store that the service's rows belong to.</summary>
+    /// <remarks>The table of states must exist.</remarks>
+    Task WriteOwnerAsync(string serviceId, string origin, CancellationToken cancellationToken);
+
     /// <summary>
     /// Reads all rows of a service while its silos run. No position of a subscription is newer than the state of its grains, so a restore
     /// can repeat an event, but never skips one.

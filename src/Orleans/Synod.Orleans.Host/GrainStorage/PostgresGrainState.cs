@@ -15,8 +15,9 @@ internal sealed class PostgresGrainState : IGrainStateStore
     private const string StateTable = "grain_state";
     private const string ReminderTable = "grain_reminders";
 
-    // A service's mark is a row under an id that no service can have.
+    // A service's mark and its owner are rows under ids that no service can have.
     private const string MarkSuffix = "~mark";
+    private const string OwnerSuffix = "~owner";
 
     // The votes may be on the same server. With Npgsql's default of 100, one silo's grains could take all its connections.
     private const int MaxConnections = 10;
@@ -87,12 +88,22 @@ internal sealed class PostgresGrainState : IGrainStateStore
         },
         cancellationToken);
 
-    public Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+    public Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken) =>
+        ReadTextAsync(serviceId + MarkSuffix, cancellationToken);
+
+    public Task<string?> ReadOwnerAsync(string serviceId, CancellationToken cancellationToken) =>
+        ReadTextAsync(serviceId + OwnerSuffix, cancellationToken);
+
+    public Task WriteOwnerAsync(string serviceId, string origin, CancellationToken cancellationToken) => UseAsync(
         async connection =>
         {
-            await using var select = Command(
-                connection, $"select etag from {Quote(StateTable)} where service_id = $1 and etag <> ''", serviceId + MarkSuffix);
-            return (string?)await select.ExecuteScalarAsync(cancellationToken);
+            await using var upsert = Command(
+                connection,
+                $"insert into {Quote(StateTable)} values ($1, '', '', '', $2, '') "
+                + "on conflict (service_id, grain_type, grain_key, state_name) do update set etag = $2",
+                serviceId + OwnerSuffix);
+            upsert.Parameters.Add(new() { Value = origin });
+            return await upsert.ExecuteNonQueryAsync(cancellationToken);
         },
         cancellationToken);
 
@@ -157,6 +168,15 @@ internal sealed class PostgresGrainState : IGrainStateStore
             Parameters = { new() { Value = row.Json }, new() { Value = serviceId } },
         };
     }
+
+    // A mark's or an owner's row has its text in the column of the etag.
+    private Task<string?> ReadTextAsync(string id, CancellationToken cancellationToken) => UseAsync(
+        async connection =>
+        {
+            await using var select = Command(connection, $"select etag from {Quote(StateTable)} where service_id = $1 and etag <> ''", id);
+            return (string?)await select.ExecuteScalarAsync(cancellationToken);
+        },
+        cancellationToken);
 
     private async Task<string[]> ListTablesAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
     {

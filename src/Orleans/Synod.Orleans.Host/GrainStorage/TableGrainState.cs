@@ -15,6 +15,7 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
     private const string ServiceIdColumn = "ServiceId";
     private const string RestoringColumn = "Restoring";
     private const string AddressColumn = "Address";
+    private const string OriginColumn = "Origin";
     private const string Bytes = "bytes";
     private const int RequestsAtOnce = 32;
 
@@ -68,6 +69,18 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
 
     public Task<string?> ReadMarkedAddressAsync(string serviceId, CancellationToken cancellationToken) =>
         UseAsync(async () => (await FindMarkAsync(States, serviceId, cancellationToken))?.GetString(AddressColumn), cancellationToken);
+
+    public Task<string?> ReadOwnerAsync(string serviceId, CancellationToken cancellationToken) => UseAsync(
+        async () => (await FindAsync(States, $"PartitionKey eq '{OwnerOf(serviceId).PartitionKey}'", cancellationToken))
+            ?.GetString(OriginColumn),
+        cancellationToken);
+
+    public Task WriteOwnerAsync(string serviceId, string origin, CancellationToken cancellationToken)
+    {
+        var owner = OwnerOf(serviceId);
+        owner[OriginColumn] = origin;
+        return UseAsync(() => States.UpsertEntityAsync(owner, TableUpdateMode.Replace, cancellationToken), cancellationToken);
+    }
 
     public Task ReadAsync(string serviceId, Action<GrainRow> add, CancellationToken cancellationToken) => UseAsync(
         async () =>
@@ -123,8 +136,10 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
     // A service id has no underscore or quote, and the backtick is the character after the underscore.
     private static string IsOf(string serviceId) => $"PartitionKey ge '{serviceId}_' and PartitionKey lt '{serviceId}`'";
 
-    // It is outside the service's range of keys.
+    // The mark and the owner are outside the service's range of keys.
     private static TableEntity MarkOf(string serviceId) => new($"{serviceId}~mark", "mark");
+
+    private static TableEntity OwnerOf(string serviceId) => new($"{serviceId}~owner", "owner");
 
     private static bool IsRestoring(TableEntity? mark) => mark?.GetBoolean(RestoringColumn) == true;
 

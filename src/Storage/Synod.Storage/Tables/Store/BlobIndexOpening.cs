@@ -45,6 +45,9 @@ public sealed class BlobIndexOpening
         SharedTables store, string directory, ShardKey shard, Func<IShardIndex, BlockRow?, Task> replay, bool force) =>
         await IndexDirectory.RebuildAsync(directory, _blobs, await OptionsOfAsync(store, CancellationToken.None), shard, replay, force);
 
+    /// <summary>Begins to delete the index of the store that this one has replaced.</summary>
+    internal FormerIndex DeleteFormerIndex(SharedTables store) => new(_blobs, store);
+
     private async Task<BlobIndexOptions> OptionsOfAsync(SharedTables store, CancellationToken cancellationToken)
     {
         var (secret, account) = await ((TableAcceptors)store.Sets).ReadIndexSecretAsync(cancellationToken);

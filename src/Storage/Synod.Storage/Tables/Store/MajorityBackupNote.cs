@@ -25,17 +25,25 @@ internal sealed class MajorityBackupNote(StoreAccounts accounts) : IBackupNote
     }
 
     public async ValueTask<string?> ReadGrainStorageAsync(CancellationToken cancellationToken) =>
-        (await ReadGrainRevisionAsync(cancellationToken)).Address;
+        (await ReadTextAsync(BackupNoteRow.GrainsRowKey, cancellationToken)).Text;
 
-    public async ValueTask WriteGrainStorageAsync(string? address, CancellationToken cancellationToken)
+    public ValueTask WriteGrainStorageAsync(string? address, CancellationToken cancellationToken) =>
+        WriteTextAsync(BackupNoteRow.GrainsRowKey, address, cancellationToken);
+
+    public async ValueTask<string?> ReadRestoreNoteAsync(RestoreNote note, CancellationToken cancellationToken) =>
+        (await ReadTextAsync(BackupNoteRow.RowKeyOf(note), cancellationToken)).Text;
+
+    public ValueTask WriteRestoreNoteAsync(RestoreNote note, string? text, CancellationToken cancellationToken) =>
+        WriteTextAsync(BackupNoteRow.RowKeyOf(note), text, cancellationToken);
+
+    private async ValueTask WriteTextAsync(string rowKey, string? text, CancellationToken cancellationToken)
     {
-        var (number, _) = await ReadGrainRevisionAsync(cancellationToken);
-        await accounts.WriteAsync(
-            (tables, token) => tables.BackupNote.WriteGrainRevisionAsync(number + 1, address, token), cancellationToken);
+        var (number, _) = await ReadTextAsync(rowKey, cancellationToken);
+        await accounts.WriteAsync((tables, token) => tables.BackupNote.WriteTextAsync(rowKey, number + 1, text, token), cancellationToken);
     }
 
-    private async Task<(long Number, string? Address)> ReadGrainRevisionAsync(CancellationToken cancellationToken) =>
-        (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadGrainRevisionAsync(token), cancellationToken))
+    private async Task<(long Number, string? Text)> ReadTextAsync(string rowKey, CancellationToken cancellationToken) =>
+        (await accounts.AskAsync((tables, token) => tables.BackupNote.ReadTextAsync(rowKey, token), cancellationToken))
         .MaxBy(revision => revision.Number);
 
     private async Task<(long Number, string? Warning)> ReadRevisionAsync(CancellationToken cancellationToken) =>

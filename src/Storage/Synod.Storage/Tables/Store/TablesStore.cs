@@ -70,7 +70,7 @@ public sealed class TablesStore : Store
             ? [$"The index in '{IndexPath}' takes more than {limit} MiB (--index-cache-mib), and keeps growing. "
                 + "Use --index-blobs (IndexBlobs in .NET)."]
             : base.IndexWarnings,
-        .. _backend.Warnings.Prepend(_memory.Warning).OfType<string>(),
+        .. _backend.Warnings.Prepend(_memory.Warning).Append(FormerIndex?.Warning).OfType<string>(),
         .. ((TableAcceptors)Tables.Sets).LostCommits,
     ];
 
@@ -86,6 +86,8 @@ public sealed class TablesStore : Store
     // The size above which an index on the local disk causes a warning. Watching free disk space is not enough: a container can be evicted
     // for the size of its files while its disk still shows the host's free space.
     private int? LocalLimitMib { get; init; }
+
+    private FormerIndex? FormerIndex { get; init; }
 
     /// <summary>Opens a store, or creates one as <see cref="SharedTables.OpenOrCreateAsync"/> does.</summary>
     /// <remarks>
@@ -141,6 +143,7 @@ public sealed class TablesStore : Store
             {
                 IsNew = isCreated,
                 LocalLimitMib = inBlobs is null ? settings.CacheMib : null,
+                FormerIndex = inBlobs?.DeleteFormerIndex(tables),
             };
         }
         catch (StoreDirectoryException error) when (isCreated)
@@ -162,6 +165,11 @@ public sealed class TablesStore : Store
     /// <inheritdoc/>
     public override async ValueTask DisposeAsync()
     {
+        if (FormerIndex is not null)
+        {
+            await FormerIndex.DisposeAsync();
+        }
+
         await ((IAsyncDisposable)Index).DisposeAsync();
         _signer.Dispose();
     }
