@@ -52,4 +52,4 @@ is_claimed ||
     "If it is this application's, run 'azd env set SYNOD_CLAIM_GROUP $group' and 'azd provision'. If it is not: $own_name"
 
 [ "${2-}" = --or-untagged ] || fail "The resource group $group has no tag for its application yet, so nothing was changed." \
-  "Run 'azd provision --no-state', which adds the tag and the locks against deletion, and then try again."
+  "Run 'azd provision', which adds the tag and the locks against deletion, and then try again."

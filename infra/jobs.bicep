@@ -30,6 +30,9 @@ param grainStorage string = ''
 @description('The CPUs of a silo. A backup executes the same blocks, so it gets as much memory.')
 param siloCpus int
 
+@description('The SHA-256 of the certificate on the ports for Orleans clients. Their addresses begin with it.')
+param certificateHash string
+
 @description('True to leave the backup job as it is.')
 param onlyHealth bool = false
 
@@ -123,4 +126,6 @@ resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
 }
 
 output SYNOD_SILO_URLS array = urls
-output SYNOD_SILO_GATEWAYS array = [for n in range(0, siloCount): '${environment.properties.staticIp}:${30000 + n}']
+output SYNOD_SILO_GATEWAYS array = [
+  for n in range(0, siloCount): '${certificateHash}@${environment.properties.staticIp}:${30000 + n}'
+]

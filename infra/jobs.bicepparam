@@ -17,6 +17,7 @@ param onlyHealth = bool(readEnvironmentVariable('SYNOD_ONLY_HEALTH', 'false'))
 param backupCron = empty(cron) ? '0 * * * *' : cron
 param backupTimeout = int(empty(timeout) ? '3300' : timeout)
 param backupFolder = empty(folder) ? 'ledgers' : folder
+param certificateHash = readEnvironmentVariable('SYNOD_CERTIFICATE_HASH', readEnvironmentVariable('SYNOD_DEPLOYED_CERTIFICATE_HASH', ''))
 param backupIdentityName = readEnvironmentVariable('SYNOD_BACKUP_IDENTITY_NAME')
 param blobs = readEnvironmentVariable('SYNOD_BLOBS')
 param store = readEnvironmentVariable('SYNOD_STORE')

@@ -23,6 +23,10 @@ param acceptorNumbers string = ''
 @allowed(['true', 'false'])
 param deletionLocks string = 'true'
 
+@description('New in each provisioning, so that azd skips none.')
+#disable-next-line no-unused-params
+param runId string = ''
+
 var application = loadYamlContent('application.yaml')
 var hasGrains = application.hasGrains
 // azd compiles this file before its first hook. With any(), a missing id is left to check-owner.sh, which says what to add.

@@ -26,3 +26,8 @@ save_deployed properties.parameters.siloCount SILO_COUNT:siloCount
 # 'roll.sh --scale' deploys the same template without the backup job.
 save_deployed 'properties.parameters.backupFolder && !(properties.parameters.onlyHealth.value)' \
   SILO_CPUS:siloCpus SERVICE_ID:serviceId BACKUP_CRON:backupCron BACKUP_TIMEOUT:backupTimeout BACKUP_FOLDER:backupFolder
+
+save_deployed properties.parameters.certificateHash CERTIFICATE_HASH:certificateHash
+[ -n "${SYNOD_CERTIFICATE_HASH-$answer}" ] || fail "This azd environment does not know the certificate of the ports for Orleans clients," \
+  "so nothing was changed. Run 'azd hooks run postprovision', which creates it if the vault has none, and try again." \
+  "Orleans client apps then need its hash (docs/operate/azure.md)."

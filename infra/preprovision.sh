@@ -12,15 +12,20 @@ settings='SYNOD_ACCEPTOR_ACCOUNTS:acceptorAccounts SYNOD_ACCEPTOR_NUMBERS:accept
 share_size=SYNOD_INDEX_GIB
 read_settings="$settings $share_size:indexGib"
 group=rg-$AZURE_ENV_NAME
+succeeded="properties.provisioningState == 'Succeeded'"
+
+# ask_deployment CONDITION QUERY: asks for properties of the environment's last such deployment.
+ask_deployment() {
+  ask deployment sub list --query "sort_by([?tags.\"azd-env-name\" == '$AZURE_ENV_NAME' && $1], &properties.timestamp)[-1].properties.$2"
+}
 
 # read_deployment CONDITION: leaves the settings of the last such deployment in $deployed, one on each line. It is empty if there is none.
 read_deployment() {
-  deployments="[?tags.\"azd-env-name\" == '$AZURE_ENV_NAME' && $1]"
   query=''
   for setting in $read_settings; do
     query="${query:+$query,}not_null(${setting#*:}.value,'')"
   done
-  ask deployment sub list --query "sort_by($deployments, &properties.timestamp)[-1].properties.parameters.[$query]"
+  ask_deployment "$1" "parameters.[$query]"
   deployed=$answer
 }
 
@@ -37,20 +42,21 @@ next_value() {
   printenv "$1" || deployed_value "$1"
 }
 
-# Leaves the names of the acceptors' storage accounts in $accounts.
+# Leaves the names of the acceptors' storage accounts in $accounts, and those of all accounts in $all_accounts.
 list_accounts() {
-  accounts=''
+  accounts='' all_accounts=''
   ask group exists --name "$group"
   [ "$answer" = true ] || return 0
 
-  ask storage account list --resource-group "$group" --query "[?starts_with(name, 'stsynod')].name"
-  accounts=$(printf %s "$answer" | tr '\n' ' ')
+  ask storage account list --resource-group "$group" --query "[?starts_with(name, 'st')].name"
+  all_accounts=$(printf %s "$answer" | tr '\n' ' ')
+  accounts=$(printf '%s\n' "$answer" | grep '^stsynod' | paste -sd ' ' -)
 }
 
 # Leaves them in $deployed. $has_succeeded is true if all of their accounts were created.
 find_deployed_settings() {
   has_succeeded=true
-  read_deployment "properties.provisioningState == 'Succeeded'"
+  read_deployment "$succeeded"
   [ -z "$deployed" ] || return 0
 
   has_succeeded=false
@@ -77,13 +83,13 @@ account_numbers() {
   esac
 }
 
-# difference NUMBERS OTHERS: prints the numbers that are not among the others, with commas between them.
+# difference WORDS OTHERS: prints the words that are not among the others, with commas between them.
 difference() {
   rest=''
-  for number in $1; do
+  for word in $1; do
     case " $2 " in
-      *" $number "*) ;;
-      *) rest="${rest:+$rest,}$number" ;;
+      *" $word "*) ;;
+      *) rest="${rest:+$rest,}$word" ;;
     esac
   done
   echo "$rest"
@@ -123,11 +129,26 @@ refuse_to_recreate_accounts() {
     "replacements new numbers in SYNOD_ACCEPTOR_NUMBERS (docs/operate/azure.md). To start afresh, run 'azd env new NAME'."
 }
 
+# The same for the accounts of the backup and of grain state, whose names are fixed.
+refuse_to_recreate_other_accounts() {
+  ask_deployment "$succeeded" 'outputResources[].id'
+  created=$(printf '%s\n' "$answer" | sed -En 's,.*/storageAccounts/(st(backup|grains)[a-z0-9]+)$,\1,p' | sort -u)
+  missing=$(difference "$created" "$all_accounts")
+  if [ -z "$missing" ] || [ "$missing" = "${SYNOD_RECREATE_ACCOUNTS-}" ]; then return; fi
+
+  fail "These storage accounts were deployed, and are no longer in $group: $missing. Provisioning would create empty ones under their" \
+    "names, and Azure could then no longer recover them. Recover them (docs/operate/azure.md), or give up their data with" \
+    "'azd env set SYNOD_RECREATE_ACCOUNTS $missing'."
+}
+
 check_accounts() {
   before=$(account_numbers "$(deployed_value SYNOD_ACCEPTOR_ACCOUNTS)" "$(deployed_value SYNOD_ACCEPTOR_NUMBERS)")
   after=$(account_numbers "$(next_value SYNOD_ACCEPTOR_ACCOUNTS)" "$(next_value SYNOD_ACCEPTOR_NUMBERS)")
   refuse_to_drop_accounts
-  if $has_succeeded; then refuse_to_recreate_accounts; fi
+  $has_succeeded || return 0
+
+  refuse_to_recreate_accounts
+  refuse_to_recreate_other_accounts
 }
 
 check_locks() {
@@ -191,9 +212,13 @@ refuse_file_share
 # check-owner.sh must know this environment as the group's owner before it has deployed an image.
 [ "${SYNOD_CLAIM_GROUP-}" = "$group" ] || azd env set SYNOD_CLAIM_GROUP "$group" --environment "$AZURE_ENV_NAME" </dev/null
 
-# The permission is for this run. A later one on this computer must not drop accounts that were added meanwhile.
+# These permissions are for this run. A later one on this computer must not apply them to accounts that were added or lost meanwhile.
 [ -z "${SYNOD_DROP_ACCOUNTS-}" ] || azd env set SYNOD_DROP_ACCOUNTS '' --environment "$AZURE_ENV_NAME" </dev/null
+[ -z "${SYNOD_RECREATE_ACCOUNTS-}" ] || azd env set SYNOD_RECREATE_ACCOUNTS '' --environment "$AZURE_ENV_NAME" </dev/null
 save_deployed_settings
+
+# azd skips a provisioning with unchanged parameters if the group exists, even though a recovery has left it without roles and locks.
+azd env set SYNOD_RUN_ID "$(openssl rand -hex 8)" --environment "$AZURE_ENV_NAME" </dev/null
 
 # An environment in its own network needs this provider, and a deployment registers only those of its resources.
 az provider register --namespace Microsoft.ContainerService --subscription "$AZURE_SUBSCRIPTION_ID" --wait

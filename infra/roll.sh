@@ -237,7 +237,7 @@ find_secret_versions() {
     --template-file infra/secrets.bicep --parameters \
     vaultName="$AZURE_KEY_VAULT_NAME" ||
     fail "The silos' secrets cannot be looked up, so no silo was changed. If az names one of infra/application.yaml above, run" \
-      "'az keyvault secret set --vault-name $AZURE_KEY_VAULT_NAME --name NAME --file FILE'. If it names signing-key, run" \
+      "'az keyvault secret set --vault-name $AZURE_KEY_VAULT_NAME --name NAME --file FILE'. If it names another, run" \
       "'azd hooks run postprovision'. Then run infra/roll.sh again, with the same options."
 
   # az may print a notice before them.
@@ -397,7 +397,7 @@ deploy_health_job() {
   # Azure changes the case of the outputs' names, so their values are told apart by their form. az may print a notice before them.
   azure deployment group create --name jobs --parameters infra/jobs.bicepparam --query 'properties.outputs.*.value[]'
   save SYNOD_SILO_URLS "$(json_list "$(printf '%s\n' "$answer" | grep '^https:')")"
-  save SYNOD_SILO_GATEWAYS "$(json_list "$(printf '%s\n' "$answer" | grep -E '^[0-9.]+:[0-9]+$')")"
+  save SYNOD_SILO_GATEWAYS "$(json_list "$(printf '%s\n' "$answer" | grep -E '@[0-9.]+:[0-9]+$')")"
 }
 
 scale() {

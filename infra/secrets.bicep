@@ -3,7 +3,7 @@
 param vaultName string
 
 var application = loadYamlContent('application.yaml')
-var names = union(['signing-key'], map(items(application.secrets), variable => toLower(variable.value)))
+var names = union(['signing-key', 'gateway-certificate'], map(items(application.secrets), variable => toLower(variable.value)))
 
 resource vault 'Microsoft.KeyVault/vaults@2026-02-01' existing = {
   name: vaultName

@@ -90,6 +90,7 @@ var gatewayPort = 30000 + number
 var keyFolder = '/keys'
 var indexFolder = '/index'
 var keyFile = 'signing-key.pem'
+var certificateFile = 'gateway-certificate.pem'
 // Half of the replica's own disk. Azure evicts a replica that exceeds that disk, although df shows the host's larger one.
 var cacheMib = siloCpus == 1 ? 2048 : 4096
 // Not read from the vault: such a read fails only after roll.sh has validated this file and stopped the silo.
@@ -135,6 +136,7 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
       registries: [{ server: registryEndpoint, identity: identity.id }]
       secrets: [
         { name: 'signing-key', keyVaultUrl: secretUrls['signing-key'], identity: identity.id }
+        { name: 'gateway-certificate', keyVaultUrl: secretUrls['gateway-certificate'], identity: identity.id }
         ...applicationSecrets
       ]
       ingress: {
@@ -155,7 +157,14 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
       terminationGracePeriodSeconds: 90
       scale: { minReplicas: 1, maxReplicas: 1 }
       volumes: [
-        { name: 'keys', storageType: 'Secret', secrets: [{ secretRef: 'signing-key', path: keyFile }] }
+        {
+          name: 'keys'
+          storageType: 'Secret'
+          secrets: [
+            { secretRef: 'signing-key', path: keyFile }
+            { secretRef: 'gateway-certificate', path: certificateFile }
+          ]
+        }
         { name: 'index', storageType: 'EmptyDir' }
       ]
       containers: [
@@ -188,7 +197,8 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             // Silos without keys answer to addresses and to names that they know. Here the ingress sees to it: it takes https
             // only, and only for the names of the app.
             { name: 'AllowedHosts', value: '*' }
-            { name: 'SYNOD_CERTIFICATE', value: '' }
+            // For the port of Orleans clients, which the ingress only forwards.
+            { name: 'SYNOD_CERTIFICATE', value: '${keyFolder}/${certificateFile}' }
             { name: 'SYNOD_CERTIFICATE_KEY', value: '' }
             { name: 'SYNOD_ACCEPTORS', value: string(length(stores)) }
             { name: 'SYNOD_ORIGIN', value: origin }

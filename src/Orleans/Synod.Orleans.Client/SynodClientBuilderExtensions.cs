@@ -42,18 +42,7 @@ public static class SynodClientBuilderExtensions
             cluster.ClusterId = options.ClusterId;
             cluster.ServiceId = options.ServiceId;
         });
-        if (options.TlsHost is { } host)
-        {
-            client.UseTls(tls =>
-            {
-                tls.OnAuthenticateAsClient = (_, connection) => connection.TargetHost = host;
-                if (options.ValidateCertificate is { } validate)
-                {
-                    tls.RemoteCertificateValidation = (certificate, chain, errors) => validate(tls, certificate, chain, errors);
-                }
-            });
-        }
-
+        GatewayTls.AddTo(client, options);
         if ((options.Key ?? options.Client.ApiKey) is { } key)
         {
             client.AddOutgoingGrainCallFilter(new SynodKey(key));
@@ -94,14 +83,19 @@ public static class SynodClientBuilderExtensions
             "For a store on PostgreSQL, set Databases to [NpgsqlDataSource.Create(\"Host=...\")], from the package Npgsql.",
         _ when options.Databases.Any(DatabaseGateways.IsUnverifiedByDefault) =>
             "One of Databases is on another host and has no SSL Mode, or Require, so Npgsql would not verify its certificate. "
-            + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network.",
+            + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network. "
+            + "Npgsql allows no validation callback with VerifyFull: give the server's authority to UseRootCertificate instead, "
+            + "and use SSL Mode=VerifyCA if the host name differs.",
         _ when PlacesIn(options).Count(count => count > 0) != 1 =>
             "Name either a Store, such as UseDevelopmentStorage=true, or Machines, or Gateways, or Databases.",
         _ when options.Gateways.Where(gateway => NamedGateways.Parse(gateway) is null).ToArray() is [var gateway, ..] =>
-            $"'{gateway}' is not a gateway address. Each of Gateways must be one host:port, such as 10.0.0.4:30000.",
+            $"'{gateway}' is not a gateway address. Each of Gateways must be one host:port, such as 10.0.0.4:30000, "
+            + "optionally after the 64 hex digits of a certificate's SHA-256 and an @.",
         _ when options.StartTimeout < TimeSpan.Zero && options.StartTimeout != Timeout.InfiniteTimeSpan =>
             $"StartTimeout is {options.StartTimeout}, and must not be negative.",
-        { ValidateCertificate: not null, TlsHost: null } => "ValidateCertificate needs TlsHost, which turns TLS on.",
+        _ when options.CertificateHashes.Where(text => !GatewayTls.IsHash(text)).ToArray() is [var hash, ..] =>
+            $"'{hash}' is not a certificate's hash. Each of CertificateHashes must be a SHA-256 as 64 hex digits, without colons.",
+        { ValidateCertificate: not null } when !GatewayTls.IsOn(options) => "ValidateCertificate needs TlsHost, which turns TLS on.",
         _ => null,
     };
 }

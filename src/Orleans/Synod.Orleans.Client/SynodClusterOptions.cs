@@ -28,6 +28,7 @@ public sealed class SynodClusterOptions
     public IReadOnlyList<SynodMachine> Machines { get; set; } = [];
 
     /// <summary>The silos' gateways, each as <c>host:port</c>. The app then needs no access to a store.</summary>
+    /// <remarks><c>hash@host:port</c> also adds a hash to <see cref="CertificateHashes"/>.</remarks>
     public IReadOnlyList<string> Gateways { get; set; } = [];
 
     /// <summary>How long the start retries when it finds no silo. It does not apply to an app with its own retry filter.</summary>
@@ -42,10 +43,14 @@ public sealed class SynodClusterOptions
     /// <summary>The silos' <c>--service-id</c>.</summary>
     public string ServiceId { get; set; } = "synod";
 
-    /// <summary>The host name in the silos' <c>--certificate</c>; null for silos without one.</summary>
+    /// <summary>The host name in the silos' <c>--certificate</c>; null without one, or with <see cref="CertificateHashes"/>.</summary>
     public string? TlsHost { get; set; }
 
-    /// <summary>Checks that certificate; null to rely on the authorities that this machine trusts.</summary>
+    /// <summary>Turns TLS on, and accepts only a certificate with one of these SHA-256 hashes, each as 64 hex digits.</summary>
+    /// <remarks>Its issuer, names and dates are ignored, so it can be self-signed.</remarks>
+    public IReadOnlyList<string> CertificateHashes { get; set; } = [];
+
+    /// <summary>Checks the silos' certificate; null to rely on the authorities that this machine trusts.</summary>
     public RemoteCertificateValidationCallback? ValidateCertificate { get; set; }
 
     /// <summary>Retries, trusted keys and witnesses of <see cref="ISynodClient"/>.</summary>

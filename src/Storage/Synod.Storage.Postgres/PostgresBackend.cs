@@ -31,7 +31,9 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
         init => field = value is not null && PostgresTls.IsUnverifiedByDefault(new NpgsqlConnectionStringBuilder(value.ConnectionString))
             ? throw new TableStoreException(
                 "The data source is on another host and has no SSL Mode, or Require, so Npgsql would not verify its certificate. "
-                + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network.")
+                + "Add SSL Mode=VerifyFull to its connection string, or SSL Mode=Disable for a server without TLS on a trusted network. "
+                + "Npgsql allows no validation callback with VerifyFull: give the server's authority to UseRootCertificate instead, "
+                + "and use SSL Mode=VerifyCA if the host name differs.")
             : value;
     }
 

@@ -7,11 +7,17 @@ namespace Synod.Silo.Tests;
 /// <summary>A subscription on which azd's commands run the real hooks and main.bicep. Its silos are only entries in a table.</summary>
 internal sealed class AzureSubscription : ContainerApps
 {
+    // The ids of the resources of each environment's last provisioning.
+    private readonly Dictionary<string, string[]> _created = [];
+
     /// <summary>The resource groups by name.</summary>
     public Dictionary<string, ResourceGroup> Groups { get; } = [];
 
     /// <summary>The parameters of each environment's last provisioning.</summary>
     public Dictionary<string, Dictionary<string, string>> History { get; } = [];
+
+    /// <summary>The subscription's deployments, the oldest first. Each has the columns that predown.sh asks for, between blanks.</summary>
+    public List<string> ListedDeployments { get; } = [];
 
     private string EnvironmentName => Settings["AZURE_ENV_NAME"];
 
@@ -26,13 +32,14 @@ internal sealed class AzureSubscription : ContainerApps
         }
 
         Folder.Write("clone/application.yaml", $"{id}\nhasGrains: true\nsettings: {{}}\nsecrets: {{Login__Secret: Login}}\n");
+        Folder.Write("azure.yaml", "name: app\n");
         Settings.Clear();
         Settings["AZURE_SUBSCRIPTION_ID"] = "subscription";
         Settings["AZURE_LOCATION"] = "westeurope";
         Settings["AZURE_ENV_NAME"] = environment;
     }
 
-    /// <summary>Copies the outputs of the environment's provisioning, as <c>azd env refresh</c> does.</summary>
+    /// <summary>Copies the outputs of the environment's provisioning, as <c>azd env refresh</c> does, and the certificate's hash.</summary>
     public void Refresh()
     {
         var accounts = Groups["rg-" + EnvironmentName].Accounts.Where(name => name.StartsWith("stsynod", StringComparison.Ordinal));
@@ -41,6 +48,7 @@ internal sealed class AzureSubscription : ContainerApps
         Settings["AZURE_CONTAINER_REGISTRY_ENDPOINT"] = "registry.test";
         Settings["AZURE_KEY_VAULT_NAME"] = "kv";
         Settings["SYNOD_IDENTITY_NAME"] = "id";
+        Settings["SYNOD_CERTIFICATE_HASH"] = CertificateHash;
         Settings["SYNOD_STORE"] = string.Join(' ', accounts.Select(name => $"https://{name}.test"));
     }
 
@@ -50,6 +58,14 @@ internal sealed class AzureSubscription : ContainerApps
         await RunHookAsync("preprovision.sh");
         var file = JsonNode.Parse(await File.ReadAllTextAsync(Folder["infra/main.parameters.json"]))!;
         var parameters = file.At("parameters").AsObject().ToDictionary(one => one.Key, one => Substitute(one.Value!.Text("value")!));
+
+        // azd looks at no resource but the group.
+        if (Groups.ContainsKey("rg-" + EnvironmentName) && History.GetValueOrDefault(EnvironmentName)?.SequenceEqual(parameters) == true)
+        {
+            Refresh();
+            return;
+        }
+
         var resources = await BicepSnapshot.OfEnvironmentAsync(Folder["infra"], parameters);
 
         var declared = OfType("Microsoft.Resources/resourceGroups").Single();
@@ -59,6 +75,7 @@ internal sealed class AzureSubscription : ContainerApps
         group.Accounts.UnionWith(OfType("Microsoft.Storage/storageAccounts").Select(account => account.Text("name")!));
         group.Locked.UnionWith(OfType("Microsoft.Authorization/locks").Select(one => one.Text("id")!.Split('/')[^5]));
         History[EnvironmentName] = parameters;
+        _created[EnvironmentName] = Array.ConvertAll(resources, resource => resource.Text("id")!);
         Refresh();
 
         IEnumerable<JsonNode> OfType(string type) => resources.Where(resource => resource.Text("type") == type);
@@ -95,6 +112,10 @@ internal sealed class AzureSubscription : ContainerApps
     protected override IEnumerable<string> AnswerOther(string command, Func<string, string> option) => command switch
     {
         "az provider register" => [],
+        "az deployment sub list" when option("--query").StartsWith("sort_by(@,", StringComparison.Ordinal) =>
+            ListedDeployments.Select(columns => columns.Replace(' ', '\t')),
+        "az deployment sub list" when option("--query").EndsWith("outputResources[].id", StringComparison.Ordinal) =>
+            _created.GetValueOrDefault(EnvironmentName, []),
         "az deployment sub list" => History.TryGetValue(EnvironmentName, out var deployed) ? Query(deployed, option("--query")) : [],
         "az storage account list" => Groups[option("--resource-group")].Accounts
             .Where(name => name.StartsWith(option("--query").Split('\'')[1], StringComparison.Ordinal)),

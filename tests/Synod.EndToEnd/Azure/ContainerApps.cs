@@ -12,6 +12,8 @@ namespace Synod.Silo.Tests;
 /// <param name="infra">The folder of the scripts; null for that of the checkout.</param>
 internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
 {
+    public const string CertificateHash = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
+
     // Sends its name and arguments to the test, and gets an exit code and the output. A parameter file reads variables, as under WSL.
     private const string Shim = """
         #!/bin/bash
@@ -40,6 +42,7 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
         ["AZURE_CONTAINER_APPS_ENVIRONMENT_NAME"] = "cae",
         ["AZURE_CONTAINER_REGISTRY_ENDPOINT"] = "registry.test",
         ["AZURE_KEY_VAULT_NAME"] = "kv",
+        ["SYNOD_CERTIFICATE_HASH"] = CertificateHash,
         ["SYNOD_CLAIM_GROUP"] = "rg-bank",
         ["SYNOD_IDENTITY_NAME"] = "id",
         ["SYNOD_STORE"] = "https://one.test https://two.test https://three.test",
@@ -255,8 +258,9 @@ internal abstract class ContainerApps(string? infra = null) : IAsyncDisposable
             case "jobs":
                 Assert.Equal("true", parameters["SYNOD_ONLY_HEALTH"]);
                 _siloCount = parameters["SYNOD_SILO_COUNT"];
+                var hash = parameters["SYNOD_CERTIFICATE_HASH"];
                 return Enumerable.Range(0, NumberIn(_siloCount))
-                    .SelectMany(silo => new[] { $"https://silo-{silo}.apps.test", $"10.0.0.4:{30000 + silo}" })
+                    .SelectMany(silo => new[] { $"https://silo-{silo}.apps.test", $"{hash}@10.0.0.4:{30000 + silo}" })
                     .Prepend(Notice);
             default:
                 Deployments[name] = parameters;

@@ -7,6 +7,7 @@ public sealed class EnvironmentTests
     // What version 1.10 derives from the test's subscription, environment and region. Another one would abandon deployed accounts.
     private const string Token = "brbfdr2qv3d7w";
     private const string Shop = "id: shop-1";
+    private const string Provisioning = "Succeeded bank-1 bank app 3";
 
     private static readonly string[] InTurn = ["stop 0", "start 0", "stop 1", "start 1", "stop 2", "start 2"];
 
@@ -32,8 +33,31 @@ public sealed class EnvironmentTests
         Assert.Equal(InTurn, azure.Events);
         Assert.All(azure.Deployments.Values, silo => Assert.Equal(store, silo["store"]));
         Assert.Equal(
-            ["https://kv.vault.test/secrets/signing-key/1", "https://kv.vault.test/secrets/login/2"],
+            [
+                "https://kv.vault.test/secrets/signing-key/1", "https://kv.vault.test/secrets/gateway-certificate/1",
+                "https://kv.vault.test/secrets/login/2",
+            ],
             await azure.ReadSecretUrlsAsync("silo-2"));
+    }
+
+    [FactIf(Has.Bicep)]
+    public async Task A_recovered_group_is_provisioned_again_but_no_lost_account_is_recreated_unasked()
+    {
+        await using var azure = Open();
+        await azure.ProvisionAsync();
+        var lost = azure.Groups["rg-bank"];
+
+        var group = azure.Groups["rg-bank"] = new() { Owner = "shop-1" };
+        group.Accounts.UnionWith(Named("stsynod1", "stsynod2", "stsynod3"));
+        await AssertRefusedAsync(azure, "preprovision.sh", $"no longer in rg-bank: stbackup{Token},stgrains{Token}.");
+        group.Accounts.Add("stgrains" + Token);
+        await AssertRefusedAsync(azure, "preprovision.sh", $"'azd env set SYNOD_RECREATE_ACCOUNTS stbackup{Token}'");
+        azure.Settings["SYNOD_RECREATE_ACCOUNTS"] = "stbackup" + Token;
+        await azure.ProvisionAsync();
+
+        Assert.Equal(lost.Accounts, group.Accounts);
+        Assert.Equal(lost.Locked, group.Locked);
+        Assert.Equal("", azure.Settings["SYNOD_RECREATE_ACCOUNTS"]);
     }
 
     [FactIf(Has.Bicep)]
@@ -45,7 +69,7 @@ public sealed class EnvironmentTests
 
         // In 1.10 an empty variable meant one account, and false was the default.
         (azure.Settings["SYNOD_ACCEPTOR_ACCOUNTS"], azure.Settings["SYNOD_PROTECT"]) = ("", "false");
-        await AssertRefusedAsync(azure, "predeploy.sh", "Run 'azd provision --no-state'");
+        await AssertRefusedAsync(azure, "predeploy.sh", "Run 'azd provision'");
         await azure.ProvisionAsync();
         await azure.RunHookAsync("predeploy.sh");
         Assert.Contains("needs a full stop", (await azure.TryRollAsync("registry.test/2")).Error, StringComparison.Ordinal);
@@ -132,10 +156,12 @@ public sealed class EnvironmentTests
     [InlineData("group exists")]
     [InlineData("group show")]
     [InlineData("lock list")]
+    [InlineData("deployment sub list")]
     public async Task A_deletion_does_not_begin_while_the_owner_or_the_locks_are_unknown(string call)
     {
         await using var azure = Open();
         azure.Groups["rg-bank"] = new() { Owner = "shop-1" };
+        azure.ListedDeployments.Add(Provisioning);
         azure.Fails = line => line.Contains(call, StringComparison.Ordinal);
 
         Assert.Equal(1, (await azure.TryRunAsync("predown.sh")).ExitCode);
@@ -146,6 +172,7 @@ public sealed class EnvironmentTests
     {
         await using var azure = Open();
         azure.Groups["rg-bank"] = new() { Owner = "shop-1", Locked = { "kv", "st" } };
+        azure.ListedDeployments.Add(Provisioning);
         await AssertRefusedAsync(azure, "predown.sh", "--ids /kv/locks/synod-protect /st/locks/synod-protect\n");
 
         azure.Groups["rg-bank"].Locked.Clear();
@@ -154,7 +181,7 @@ public sealed class EnvironmentTests
 
     private static AzureSubscription Open()
     {
-        var azure = new AzureSubscription { SecretVersions = { ["login"] = "1" } };
+        var azure = new AzureSubscription { SecretVersions = { ["gateway-certificate"] = "1", ["login"] = "1" } };
         azure.Clone(Shop, "bank");
         return azure;
     }

@@ -24,11 +24,15 @@ public sealed class KeptSettingsTests : IDisposable
         Assert.Empty(saved);
     }
 
+    [FactIf(Has.Linux)]
+    public async Task A_deployment_does_not_begin_without_the_hash_of_the_certificate() =>
+        Assert.Equal(1, (await RunAsync("predeploy.sh", "true")).ExitCode);
+
     [TheoryIf(Has.Bicep)]
     [Trait("Tier", "Long")]
-    [InlineData(@"case $* in *siloCount*) echo 5 ;; *) printf '4\r\nbank\r\n5 * * * *\r\n900\r\nnew\r\n' ;; esac",
-        "5|4|bank|5 * * * *|3300|new")]
-    [InlineData("true", "3|1|synod|0 * * * *|3300|ledgers")]
+    [InlineData(@"case $* in *siloCount*) echo 5 ;; *Hash*) echo ab ;; *) printf '4\r\nbank\r\n5 * * * *\r\n900\r\nnew\r\n' ;; esac",
+        "5|4|bank|5 * * * *|3300|new|ab")]
+    [InlineData("case $* in *Hash*) echo ab ;; esac", "3|1|synod|0 * * * *|3300|ledgers|ab")]
     public async Task The_jobs_keep_their_settings_unless_a_variable_is_empty(string az, string expected)
     {
         var (exitCode, saved) = await RunAsync("predeploy.sh", az);
@@ -44,7 +48,7 @@ public sealed class KeptSettingsTests : IDisposable
 
         using var json = JsonDocument.Parse(await File.ReadAllTextAsync(_scratch["jobs.json"]));
         var parameters = json.RootElement.GetProperty("parameters");
-        string[] names = ["siloCount", "siloCpus", "serviceId", "backupCron", "backupTimeout", "backupFolder"];
+        string[] names = ["siloCount", "siloCpus", "serviceId", "backupCron", "backupTimeout", "backupFolder", "certificateHash"];
         Assert.Equal((0, expected), (exitCode, string.Join('|', names.Select(name => parameters.GetProperty(name).GetProperty("value")))));
     }
 

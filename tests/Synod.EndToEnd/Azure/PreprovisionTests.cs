@@ -55,7 +55,8 @@ public sealed class PreprovisionTests : IDisposable
 
         Assert.Equal(0, run.ExitCode);
         Assert.Equal(
-            ["SYNOD_DEPLOYED_ACCEPTOR_ACCOUNTS=3", "SYNOD_DEPLOYED_ACCEPTOR_NUMBERS=2,3,4", "SYNOD_DEPLOYED_LOCKS="], run.Saved);
+            ["SYNOD_DEPLOYED_ACCEPTOR_ACCOUNTS=3", "SYNOD_DEPLOYED_ACCEPTOR_NUMBERS=2,3,4", "SYNOD_DEPLOYED_LOCKS="],
+            run.Saved.Where(saved => !saved.StartsWith("SYNOD_RUN_ID=", StringComparison.Ordinal)));
     }
 
     [TheoryIf(Has.Linux)]

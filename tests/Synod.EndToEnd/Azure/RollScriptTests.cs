@@ -266,7 +266,9 @@ public sealed class RollScriptTests
         await apps.RollAsync("old", "--scale", "2");
         Assert.Equal(("stop 4, delete 4, stop 3, delete 3, stop 2, delete 2", "2"), (apps.Story, apps.Settings["SYNOD_SILO_COUNT"]));
         Assert.Equal("""["https://silo-0.apps.test","https://silo-1.apps.test"]""", apps.Settings["SYNOD_SILO_URLS"]);
-        Assert.Equal("""["10.0.0.4:30000","10.0.0.4:30001"]""", apps.Settings["SYNOD_SILO_GATEWAYS"]);
+        Assert.Equal(
+            $"""["{ContainerApps.CertificateHash}@10.0.0.4:30000","{ContainerApps.CertificateHash}@10.0.0.4:30001"]""",
+            apps.Settings["SYNOD_SILO_GATEWAYS"]);
     }
 
     [FactIf(Has.Linux)]

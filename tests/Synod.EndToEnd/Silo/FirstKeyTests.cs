@@ -1,6 +1,11 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Runtime.Messaging;
+using Synod.Client;
+using Synod.Orleans;
 
 namespace Synod.Silo.Tests;
 
@@ -35,6 +40,8 @@ public sealed class FirstKeyTests : IDisposable
 
     private string Hash => _scratch["SYNOD_FIRST_KEY"];
 
+    private string CertificateHash => _scratch["SYNOD_CERTIFICATE_HASH"];
+
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Azurite)]
@@ -58,24 +65,62 @@ public sealed class FirstKeyTests : IDisposable
         Assert.Contains("\"first\"", await http.GetStringAsync("/v1/keys"), StringComparison.Ordinal);
     }
 
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Long")]
+    public async Task A_client_app_sends_its_key_only_to_silos_with_the_certificate_of_the_vault()
+    {
+        await RunHookAsync();
+        var key = await File.ReadAllTextAsync(Path.Combine(Vault, "first-key"));
+        var hash = await File.ReadAllTextAsync(CertificateHash);
+        var other = new string('0', hash.Length);
+        await using var tables = await TableServer.StartAsync();
+        await using var silo = await SiloProcess.StartAsync(
+            tables.ConnectionString, Path.Combine(Vault, "signing-key"),
+            "--first-key", await File.ReadAllTextAsync(Hash), "--certificate", Path.Combine(Vault, "gateway-certificate"));
+
+        await CallAsync(cluster => cluster.Gateways = [$"{hash}@{silo.Gateway}"]);
+        await CallAsync(cluster => (cluster.Gateways, cluster.CertificateHashes) = ([silo.Gateway], [other, hash.ToUpperInvariant()]));
+        await AssertFailsAsync(cluster => cluster.Gateways = [silo.Gateway]);
+        await AssertFailsAsync(cluster => cluster.Gateways = [$"{other}@{silo.Gateway}"]);
+        await AssertFailsAsync(cluster =>
+        {
+            cluster.Gateways = [$"{hash}@{silo.Gateway}"];
+            cluster.ValidateCertificate = (_, _, _, _) => false;
+        });
+
+        Task AssertFailsAsync(Action<SynodClusterOptions> connect) => Assert.ThrowsAsync<ConnectionFailedException>(
+            () => CallAsync(connect + (cluster => cluster.StartTimeout = TimeSpan.Zero)));
+
+        async Task CallAsync(Action<SynodClusterOptions> connect)
+        {
+            using var app = new HostBuilder().UseOrleansClient(client => client.UseSynod(connect + (cluster => cluster.Key = key))).Build();
+            await app.StartAsync();
+            Assert.Equal("first", (await app.Services.GetRequiredService<ISynodClient>().ReadCallerAsync()).Name);
+            await app.StopAsync();
+        }
+    }
+
     [FactIf(Has.Linux)]
-    public async Task An_environment_that_has_a_signing_key_stays_as_it_is()
+    public async Task An_environment_that_has_a_signing_key_gets_only_a_certificate()
     {
         Directory.CreateDirectory(Vault);
         await File.WriteAllTextAsync(Path.Combine(Vault, "signing-key"), "old");
         await RunHookAsync();
-        Assert.Equal(["signing-key"], Directory.GetFiles(Vault).Select(Path.GetFileName));
+        Assert.Equal(["gateway-certificate", "signing-key"], Directory.GetFiles(Vault).Select(Path.GetFileName).Order());
+        Assert.Equal("old", await File.ReadAllTextAsync(Path.Combine(Vault, "signing-key")));
         Assert.False(File.Exists(Hash));
     }
 
-    [FactIf(Has.Linux)]
-    public async Task A_new_clone_gets_the_hash_of_the_first_key_in_the_vault()
+    [TheoryIf(Has.Linux)]
+    [InlineData("SYNOD_FIRST_KEY")]
+    [InlineData("SYNOD_CERTIFICATE_HASH")]
+    public async Task A_new_clone_gets_the_hashes_of_the_secrets_in_the_vault(string variable)
     {
         await RunHookAsync();
-        var hash = await File.ReadAllTextAsync(Hash);
-        File.Delete(Hash);
+        var hash = await File.ReadAllTextAsync(_scratch[variable]);
+        File.Delete(_scratch[variable]);
         await RunHookAsync();
-        Assert.Equal(hash, await File.ReadAllTextAsync(Hash));
+        Assert.Equal(hash, await File.ReadAllTextAsync(_scratch[variable]));
     }
 
     [FactIf(Has.Linux)]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -35,7 +36,29 @@ public sealed class VerifiedServerTests
         Assert.Equal(isRefused ? typeof(ArgumentException) : null, ofApp?.GetType());
         Assert.All(
             new[] { ofSilo, ofApp }.OfType<Exception>(),
-            refusal => Assert.Contains("Add SSL Mode=VerifyFull", refusal.Message, StringComparison.Ordinal));
+            refusal => Assert.Matches("Add SSL Mode=VerifyFull.*callback.*UseRootCertificate.*VerifyCA", refusal.Message));
+    }
+
+    [FactIf(Has.Postgres)]
+    [Trait("Tier", "Thorough")]
+    public async Task The_advice_in_place_of_a_callback_accepts_only_the_given_authority()
+    {
+        await using var server = await PostgresServer.CreateAsync();
+        var certificate = await server.WriteCertificateAsync(Name);
+        await server.StopAsync();
+        await server.StartAsync("ssl=on", $"ssl_cert_file={certificate}", $"ssl_key_file={certificate}.key");
+
+        await ConnectAsync(certificate);
+        await Assert.ThrowsAsync<NpgsqlException>(async () => await ConnectAsync(await server.WriteCertificateAsync("other.test")));
+
+        // The certificate lacks the name localhost.
+        async Task ConnectAsync(string authority)
+        {
+            using var root = X509CertificateLoader.LoadCertificateFromFile(authority);
+            var settings = $"Host=localhost;Port={server.Port};Database=books;Username=synod;Password={PostgresServer.Password}";
+            await using var source = new NpgsqlDataSourceBuilder(settings + ";SSL Mode=VerifyCA").UseRootCertificate(root).Build();
+            await using var connection = await source.OpenConnectionAsync();
+        }
     }
 
     [FactIf(Has.Postgres | Has.Namespaces)]

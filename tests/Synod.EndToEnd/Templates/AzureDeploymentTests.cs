@@ -40,7 +40,7 @@ public sealed class AzureDeploymentTests(PackageFeed feed, ITestOutputHelper log
         azure.Settings["SYNOD_INDEX_BLOBS"] = index.ConnectionString;
         azure.Settings["SYNOD_ROLL_WAIT"] = "240";
         azure.Vault["collector"] = collector.Url;
-        azure.SecretVersions["collector"] = "1";
+        azure.SecretVersions["collector"] = azure.SecretVersions["gateway-certificate"] = "1";
         try
         {
             await RunHooksAsync(azure, first, owner);

@@ -17,7 +17,8 @@ internal sealed class ShopOnContainerApps(GeneratedApp app) : ContainerApps(app[
 
     public string[] Urls => Array.ConvertAll(_replicas, replica => $"http://127.0.0.1:{replica.HttpPort}");
 
-    public string[] Gateways => Array.ConvertAll(_replicas, replica => $"127.0.0.1:{replica.GatewayPort}");
+    public string[] Gateways =>
+        Array.ConvertAll(_replicas, replica => $"{Settings["SYNOD_CERTIFICATE_HASH"]}@127.0.0.1:{replica.GatewayPort}");
 
     /// <summary>The output of all replicas so far.</summary>
     public string Logs => string.Join("\n", _replicas.SelectMany(replica => replica.Processes).Select(process => process.Output));
@@ -43,8 +44,7 @@ internal sealed class ShopOnContainerApps(GeneratedApp app) : ContainerApps(app[
             start.Environment[name] = value;
         }
 
-        // The replica's mounts and ports. Its disk ends with it.
-        start.Environment["SYNOD_KEY"] = Folder.Write($"signing-key-{silo}.pem", Vault["signing-key"]);
+        // The replica's disk and ports. Its disk ends with it.
         start.Environment["SYNOD_DATA"] = Folder[$"disk-{silo}-{replica.Processes.Count}"];
         start.Environment["SYNOD_URLS"] = Urls[silo];
         start.Environment["SYNOD_SILO_PORT"] = replica.SiloPort;
@@ -90,13 +90,21 @@ internal sealed class ShopOnContainerApps(GeneratedApp app) : ContainerApps(app[
 
     private AppImage ImageOf(string folder) => new(File.ReadAllText(app["Dockerfile"]), folder);
 
+    // Also writes the mounted secrets, to which the variables then point.
     private async Task<Dictionary<string, string>> ReadVariablesAsync(Dictionary<string, string> parameters)
     {
         var silo = await BicepSnapshot.OfSiloAsync(Folder["infra"], parameters);
         var secrets = silo.Items("properties.configuration.secrets")
             .ToDictionary(secret => secret.Text("name")!, secret => Vault[secret.Text("keyVaultUrl")!.Split('/')[^2]]);
+        var keys = Directory.CreateDirectory(Folder["keys-" + silo.Text("name")]).FullName;
+        foreach (var file in silo.Items("properties.template.volumes").SelectMany(volume => volume.Items("secrets")))
+        {
+            await File.WriteAllTextAsync(Path.Combine(keys, file.Text("path")!), secrets[file.Text("secretRef")!]);
+        }
+
         return silo.Items("properties.template.containers").Single().Items("env").ToDictionary(
-            variable => variable.Text("name")!, variable => variable.Text("value") ?? secrets[variable.Text("secretRef")!]);
+            variable => variable.Text("name")!,
+            variable => variable.Text("value")?.Replace("/keys/", keys + "/") ?? secrets[variable.Text("secretRef")!]);
     }
 
     private sealed class Replica

@@ -31,6 +31,7 @@ public class UseSynodTests
         AssertRefused("either a Store", options => options.Gateways = ["127.0.0.1:1"]);
         AssertRefused("must not be negative", options => options.StartTimeout = TimeSpan.FromSeconds(-1));
         AssertRefused("needs TlsHost", options => options.ValidateCertificate = (_, _, _, _) => false);
+        AssertRefused("'AB:CD' is not a certificate's hash", options => options.CertificateHashes = ["AB:CD"]);
         AssertRefused("only to the HTTP client", options => options.Client = new() { Addresses = [new Uri("http://127.0.0.1:1")] });
 
         static void AssertRefused(string words, Action<SynodClusterOptions> configure) =>
@@ -45,6 +46,8 @@ public class UseSynodTests
     [InlineData("a.lan:65536")]
     [InlineData("0.0.0.0:30000")]
     [InlineData("http://a.lan:30000")]
+    [InlineData("@a.lan:30000")]
+    [InlineData("abcd@a.lan:30000")]
     [InlineData("a.lan:30000,b.lan:30000")]
     public void A_gateway_is_one_host_and_port(string gateway) => Assert.StartsWith(
         $"'{gateway}' is not a gateway address.",

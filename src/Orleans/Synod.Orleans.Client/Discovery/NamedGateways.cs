@@ -9,12 +9,16 @@ internal sealed class NamedGateways(IReadOnlyList<DnsEndPoint> gateways) : IGate
     // The list keeps a stopped silo, and each attempt to connect to it delays a call.
     public TimeSpan AvoidFor => TimeSpan.FromSeconds(10);
 
-    /// <summary>Reads <c>host:port</c>; null for any other text.</summary>
+    /// <summary>Reads <c>host:port</c> or <c>hash@host:port</c>; null for any other text.</summary>
     public static DnsEndPoint? Parse(string? text) =>
         Uri.TryCreate($"tcp://{text}", UriKind.Absolute, out var uri)
-        && uri is { Port: > 0, IdnHost: not ("" or "0.0.0.0" or "::"), UserInfo: "", PathAndQuery: "/", Fragment: "" }
+        && uri is { Port: > 0, IdnHost: not ("" or "0.0.0.0" or "::"), PathAndQuery: "/", Fragment: "" }
+        && (CertificateHashIn(text) is not { } hash || GatewayTls.IsHash(hash))
             ? new DnsEndPoint(uri.IdnHost, uri.Port)
             : null;
+
+    /// <summary>The text before the @ of an address; null without one.</summary>
+    public static string? CertificateHashIn(string? text) => text?.Split('@') is [var hash, _, ..] ? hash : null;
 
     public async Task<Uri[]> FindAsync(CancellationToken cancellationToken)
     {

@@ -41,7 +41,7 @@ internal static class SiloDiscovery
         }
         else
         {
-            client.UseSynodMachines(options.Machines, options.ValidateCertificate is { } validate
+            client.UseSynodMachines(options.Machines, GatewayTls.ValidatorOf(options) is { } validate
                 ? new SocketsHttpHandler { UseProxy = false, SslOptions = { RemoteCertificateValidationCallback = validate } }
                 : null);
             AddLog(client, _ => $"the nodes {string.Join(", ", options.Machines.Select(machine => machine.Api.Authority))}");

@@ -40,7 +40,8 @@ internal sealed class StartRetries(TimeSpan timeout, DiscoveryLog log, TimeProvi
             _hasLoggedConnection = true;
             log.FoundNoSilo($"No gateway accepts a connection: {exception.GetBaseException().Message.TrimEnd('.')}. "
                 + "Check that the silos run, and that ClusterId is theirs. "
-                + "If they have a --certificate, set TlsHost to the host name in it, and otherwise leave TlsHost out.");
+                + "If they have a --certificate, set TlsHost to the host name in it, or CertificateHashes to its SHA-256. "
+                + "Otherwise set neither.");
         }
         else if (exception is SiloUnavailableException && log.IsEmpty)
         {
