@@ -71,11 +71,11 @@ public class DeploymentTests
             Find(Repository.Read(JobsParameters), @"'SYNOD_DEPLOYED_(\w+)'").Order(),
             Find(Repository.Read("infra/predeploy.sh"), @" ([A-Z_]+):[a-z]").Order());
         Assert.Equal(
-            Regex.Matches(Repository.Read("infra/main.parameters.json"), @"""(\w+)"": \{ ""value"": ""\$\{SYNOD_(\w+)")
+            Regex.Matches(Repository.Read("infra/main.parameters.json"), @"""(\w+)"": \{ ""value"": ""\$\{SYNOD_(\w+)=")
                 .Select(match => $"SYNOD_{match.Groups[2]}:{match.Groups[1]}"),
             Find(Repository.Read("infra/preprovision.sh"), @"(SYNOD_\w+:[a-z]\w+)"));
         Assert.Equal(
-            Find(Repository.Read("infra/main.parameters.json"), @"""\$\{SYNOD_(\w+)"),
+            Find(Repository.Read("infra/main.parameters.json"), @"""\$\{SYNOD_(?!RUN_ID)(\w+)"),
             Find(Repository.Read("infra/main.parameters.json"), @"=\$\{SYNOD_DEPLOYED_(\w+)"));
     }
 
@@ -83,6 +83,16 @@ public class DeploymentTests
     public void The_manuals_changes_of_acceptors_name_their_store() => Assert.All(
         Find(Repository.Read("docs/operate/azure.md"), @"synod acceptors ([^`\n]+)"),
         command => Assert.Contains("--store", command, StringComparison.Ordinal));
+
+    [Fact]
+    public void The_manuals_cluster_has_no_plain_port_beyond_its_node()
+    {
+        var commands = Find(Repository.Read("docs/operate/cluster.md"), @"synod serve (--machines (?:.*\\\n)*.*)");
+
+        Assert.NotEmpty(commands);
+        Assert.All(commands, command => Assert.Contains("--certificate ", command, StringComparison.Ordinal));
+        Assert.All(commands, command => Assert.DoesNotMatch(@"http://(?!127\.0\.0\.1)", command));
+    }
 
     [Fact]
     public void Every_module_exists_and_is_deployed()
