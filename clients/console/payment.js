@@ -105,11 +105,9 @@ export const textOf = ({ reference, originalReference, metadata }) =>
 /**
  * The transfers that follow previewed items at once, since they return amounts to expired grants.
  * @param {Api.Results['results']} results
- * @param {number} after Leaves out those that this item's balances reflect: an item first posts the earlier lapses of its accounts.
  */
-export const lapsesOf = (results, after = 0) => results.flatMap((result, i) => (result.lapses ?? [])
-  .filter(lapse => !results.slice(i + 1, after + 1).some(later => later.balances?.some(one => one.account === lapse.account)))
-  .map(lapse => ({ ...lapse, debit: lapse.account, credit: lapse.giver })));
+export const lapsesOf = results => results.flatMap(result => result.lapses ?? [])
+  .map(lapse => ({ ...lapse, debit: lapse.account, credit: lapse.giver }));
 
 /**
  * The account whose statement brought an imported transaction; undefined if its id does not tell. Suggested ids begin with that account,

@@ -96,8 +96,9 @@ export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
  */
 export async function balances(ledger, moves, results, due = lapsesOf(results)) {
   const now = await accountsOf(ledger, sidesOf(moves));
+  // A later item's lapse can credit a giver without listing its balance.
   const previewed = new Map(results.flatMap((result, i) => (result.balances ?? [])
-    .map(one => [one.account, { ...one, lapsed: paidBy([one], lapsesOf(results, i)) }])));
+    .map(one => [one.account, { ...one, lapsed: paidBy([one], lapsesOf(results.slice(i + 1))) }])));
   const lines = netDebits(moves).map(({ account, asset, net }) => {
     const [before, after] = [now.get(account), previewed.get(account)];
     /** @type {(minor: string, debit: bigint) => string} */

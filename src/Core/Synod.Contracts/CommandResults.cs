@@ -50,8 +50,8 @@ public abstract record CommandResult
 
         /// <summary>
         /// The grants (credits that expire) that have already expired, and to which the command would return an amount. The rest of such a
-        /// grant would go back at once to the account that gave it, but <see cref="Accounts"/> still includes that rest. Null if there are
-        /// none.
+        /// grant would go back at once to the account that gave it, and <see cref="Accounts"/> shows the balances after that. Null if
+        /// there are none.
         /// </summary>
         public IReadOnlyList<ListedGrant>? Lapses { get; init; }
     }

@@ -127,6 +127,56 @@ public class LapseTests
         Assert.Equal(balance, await server.BalanceAsync("a"));
     }
 
+    [Fact]
+    public async Task A_refund_to_an_expired_grant_is_in_no_balance_of_its_preview_or_of_the_events()
+    {
+        await using var machine = new Machine();
+        var server = await StartWithPaidJobAsync(machine, minutesLater: 2);
+
+        var previews = await server.SubmitBatchAsync(Bank, [Reversal], atomic: false, preview: true, default);
+        await server.SubmitOneAsync(Reversal);
+
+        var preview = Assert.IsType<CommandResult.Previewed>(Assert.Single(previews));
+        Assert.Equal(100, preview.Accounts.Single(listed => listed.Account.Id.Value == "a").Available);
+        Assert.Equal(new Amount(1), Assert.Single(preview.Lapses!).Grant.Left);
+        Assert.Equal(["101 100 100", "100 100 100", "100 100 100"], (await ReadBalancesAsync(server, crosses: null))[^3..]);
+        Assert.Equal(["100 101 101", "101 100 100"], await ReadBalancesAsync(server, crosses: 101));
+    }
+
+    [Theory]
+    [InlineData("void", "102 100 100", "100 100 100")]
+    [InlineData("timeout", "102 100 100", "100 100 100")]
+    [InlineData("replacement", "102 101 101", "101 100 100", "100 100 100")]
+    public async Task The_event_of_a_release_to_an_expired_grant_has_the_balance_after_the_lapse(string end, params string[] expected)
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1));
+        var plan = Pay("plan", "world", "a", 2) with { Expiries = [new(0, expiry)] };
+        var job = Pay("job", "a", "c", 2, new PendingTerms(end == "timeout" ? 90 : null));
+        await server.SubmitAsync(Bank, [Pay("top-up", "world", "a", 100), plan, job], default);
+        machine.Time.Advance(TimeSpan.FromMinutes(2));
+
+        if (end != "timeout")
+        {
+            await server.SubmitOneAsync(end == "void" ? new VoidPending(job.Id) : Pay("bill", "a", "c", 1) with { Replaces = job.Id });
+        }
+
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.Equal(expected, (await ReadBalancesAsync(server, crosses: null))[^expected.Length..]);
+        Assert.Equal(2, (await ReadBalancesAsync(server, crosses: 101)).Length);
+    }
+
+    // The balance before each event of the account, the one after it, and the available amount.
+    private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses)
+    {
+        var filter = new EventFilter("a", EventKinds.All).WithBalances(balances: true, crosses);
+        var page = await server.AskAsync(Bank, new ReadEvents(filter, [], 100), default);
+        var changes = page.Events.SelectMany(happened => happened.Balances!).Where(change => change.Account.Value == "a");
+        return [.. changes.Select(change => $"{change.Before} {change.Balance} {change.Available}")];
+    }
+
     // The account has 100 of its own, and a grant of one minute has paid for its job.
     private static async Task<LocalLedgers> StartWithPaidJobAsync(Machine machine, int minutesLater)
     {

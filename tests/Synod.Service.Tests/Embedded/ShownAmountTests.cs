@@ -1,4 +1,3 @@
-using System.Numerics;
 using Synod.Client;
 using Synod.Ledger;
 using Synod.Testing;
@@ -63,20 +62,14 @@ public sealed class ShownAmountTests : IDisposable
         var preview = (await Books.SubmitBatchAsync(Shop, [command], preview: true).IncludingFailures())[0];
         var real = (await Books.SubmitBatchAsync(Shop, [command]).IncludingFailures())[0];
 
-        // The next block of the holders' shard begins with the lapses.
-        await Books.OpenAccountsAsync(Shop, [new OpenAccount(AccountId.Parse($"home:{_count}"), Points)]);
-
         Assert.Equal(real.Status, preview.Status);
         foreach (var (id, _, balance, available) in preview.Balances ?? [])
         {
-            var lapsed = Sum(lapse => lapse.Account == id) - Sum(lapse => lapse.Giver == id);
             var account = await Books.ReadAccountAsync(Shop, id);
-            Assert.Equal((real.Id, id, account.Balance, account.Available), (real.Id, id, balance - lapsed, available - lapsed));
+            Assert.Equal((real.Id, id, account.Balance, account.Available), (real.Id, id, balance, available));
         }
 
         return preview;
-
-        BigInteger Sum(Func<LapseDetails, bool> counts) => preview.Lapses?.Where(counts).Sum(lapse => (long)lapse.Amount.Value) ?? 0;
     }
 
     private async Task CompareRowsWithJournalAsync()

@@ -23,6 +23,11 @@ public sealed class PlainGrants(PlainBooks books)
     // Each account's permanent money after the previous entry.
     private readonly Dictionary<AccountId, BigInteger> _permanent = [];
 
+    // The expired grants that the newest refund or release has refilled.
+    private readonly List<PlainGrant> _refilled = [];
+    private Entry? _previous;
+    private bool _isSealed;
+
     /// <summary>The transactions whose legs took permanent money from an account with grants left. Only a reversal may.</summary>
     public HashSet<TransactionId> PassedOver { get; } = [];
 
@@ -34,6 +39,7 @@ public sealed class PlainGrants(PlainBooks books)
     /// <summary>Takes in the next entry of the chain.</summary>
     public void Apply(Entry entry)
     {
+        CheckRefilled(entry);
         IReadOnlyList<GrantChange> recorded = [.. entry.Additions?.GrantChanges ?? Enumerable.Empty<GrantChange>()];
         if (_grants.Count == 0 && recorded.Count == 0)
         {
@@ -102,7 +108,7 @@ public sealed class PlainGrants(PlainBooks books)
         return Draw(reversal, transfer, grant, amount - charge) with { Amount = amount };
     }
 
-    private static Change Return(Entry entry, int transfer, PlainGrant grant, BigInteger amount)
+    private Change Return(Entry entry, int transfer, PlainGrant grant, BigInteger amount)
     {
         // An empty grant is forgotten once all of its expiries have passed. It then comes back with the one that entries name.
         if (grant.Left + grant.Reserved + grant.Charge == 0 && grant.LatestExpiry <= entry.Timestamp)
@@ -118,7 +124,27 @@ public sealed class PlainGrants(PlainBooks books)
             grant.ReturnedAt = entry.EffectiveAt;
         }
 
+        if (grant.Expiry <= entry.Timestamp && !_isSealed)
+        {
+            _refilled.Add(grant);
+        }
+
         return new Change(transfer, GrantChangeKind.Returned, grant, amount);
+    }
+
+    // Only a successor, warnings and freezings may stand between a return to an expired grant and its lapse. They all share a block.
+    private void CheckRefilled(Entry next)
+    {
+        var accompanies = next.Timestamp == _previous?.Timestamp
+            && (next is { IsLapse: true } or LimitWarned or AccountChanged || _previous is PendingVoided { ReplacedBy: not null });
+        if (!accompanies)
+        {
+            Require(_refilled.TrueForAll(grant => grant.Left == 0), () => $"{next} precedes the lapse of a return to {_refilled[0]}.");
+            _refilled.Clear();
+        }
+
+        _previous = next;
+        _isSealed = next is ShardStateChanged changed ? changed.State != LedgerState.Open : _isSealed;
     }
 
     // A change takes all unexpired grants of its transaction, or all of those to one account. Empty ones count too.
@@ -247,7 +273,7 @@ public sealed class PlainGrants(PlainBooks books)
     }
 
     // A transfer's amount is its draws in order and then permanent money. A refund cuts from the end of that.
-    private static List<Change> Undo(TransactionEntry refund, int transfer, Posting original, int undone, BigInteger amount)
+    private List<Change> Undo(TransactionEntry refund, int transfer, Posting original, int undone, BigInteger amount)
     {
         var (changes, from, to) = (new List<Change>(), original.Kept[undone] - amount, original.Kept[undone]);
         var start = BigInteger.Zero;

@@ -176,7 +176,7 @@ public sealed record ItemResult(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<GrantChangeDetails>? GrantChanges { get; init; }
 
-    /// <summary>In a preview of a new item: the amounts in <see cref="Balances"/> that would lapse at once. Null for none.</summary>
+    /// <summary>In a preview of a new item: the amounts that would lapse at once, before <see cref="Balances"/>. Null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<LapseDetails>? Lapses { get; init; }
 }

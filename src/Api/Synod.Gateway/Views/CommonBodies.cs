@@ -43,7 +43,7 @@ internal sealed record ItemResultBody(
     public IReadOnlyList<Client.GrantChangeDetails>? GrantChanges { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    [Description("In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them.")]
+    [Description("In a preview: the amounts that would return to expired grants and lapse at once. The balances are those after that.")]
     public IReadOnlyList<Client.LapseDetails>? Lapses { get; init; }
 
     public static ItemResultBody From(string id, CommandResult result) => result switch

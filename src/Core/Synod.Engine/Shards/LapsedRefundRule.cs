@@ -21,7 +21,7 @@ internal sealed class LapsedRefundRule(BlockDraft draft)
         var holder = command switch
         {
             SubmitTransaction payment => NotePayment(payment),
-            ReverseTransaction refund => NoteRefund(refund, draft.Effects[(int)(index - draft.FirstIndex)]),
+            ReverseTransaction refund => NoteRefund(refund, index),
             _ => null,
         };
         return holder is { } id ? RefusalOf(id) with { Item = item } : null;
@@ -48,14 +48,13 @@ internal sealed class LapsedRefundRule(BlockDraft draft)
     }
 
     /// <returns>A debited account to whose expired grant it returns; null for none.</returns>
-    private AccountId? NoteRefund(ReverseTransaction refund, EntryEffect effect)
+    private AccountId? NoteRefund(ReverseTransaction refund, ulong index)
     {
-        // The due grants of a command's accounts lapse before it, so only this refund can have left one due.
-        foreach (var account in effect.Accounts)
+        foreach (var (holder, _) in draft.LapsesAfter(index))
         {
-            if (draft.DueGrantsOf(account.Id).Any() && _refunds.TryAdd(account.Id, refund.Id) && _payments.ContainsKey(account.Id))
+            if (_refunds.TryAdd(holder, refund.Id) && _payments.ContainsKey(holder))
             {
-                return account.Id;
+                return holder;
             }
         }
 

@@ -136,9 +136,10 @@ internal sealed partial class PendingBlock
             : ArraySegment<AccountTotals>.Empty;
         var transfers = (effect.Entry as TransactionEntry)?.Transfers ?? (effect.Entry as PendingPosted)?.Transfers;
         var accounts = effect.Accounts.Concat(released).Select(account => account.Id).Distinct().Select(target.AccountOf).ToArray();
-        var lapses = accounts.SelectMany(
-            after => target.DueGrantsOf(after.Account.Id), (after, grant) => new ListedGrant(after.Account.Id, after.Account.Asset, grant));
-        var preview = new Preview(effect.Entry, transfers?.ToArray() ?? [], accounts, [.. lapses], IsRepeat: executed.Other is not null);
+        var isRepeat = executed.Other is not null;
+        var lapses = target.LapsesAfter(index)
+            .Select(lapse => new ListedGrant(lapse.Holder, target.AccountOf(lapse.Holder).Account.Asset, lapse.Grant));
+        var preview = new Preview(effect.Entry, transfers?.ToArray() ?? [], accounts, isRepeat ? [] : [.. lapses], isRepeat);
         return new Executed { Instead = preview };
     }
 

@@ -72,8 +72,7 @@ public sealed partial class BlockDraft
     private bool TryPrecede(Entry entry, Metadata metadata, Companions companions)
     {
         Entry[] all = [.. companions.Before, entry, .. companions.After];
-        var size = all.Sum(one => BlockFrame.EntryOverhead + EntryCodec.Encode(one).Length);
-        if (!HasRoomFor(size + SizeOfAttachment(metadata), all.Length))
+        if (!HasRoomFor(SizeOf(all) + SizeOfAttachment(metadata), all.Length))
         {
             return false;
         }
@@ -82,6 +81,8 @@ public sealed partial class BlockDraft
         StageAccepted(entry);
         return true;
     }
+
+    private static int SizeOf(Entry[] entries) => entries.Sum(entry => BlockFrame.EntryOverhead + EntryCodec.Encode(entry).Length);
 
     private void AppendAccepted(Entry entry)
     {

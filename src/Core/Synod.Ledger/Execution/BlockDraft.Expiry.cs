@@ -185,7 +185,14 @@ public sealed partial class BlockDraft
         }
 
         var entry = Overlay.EndOfDue(reservation);
+        var touched = Overlay.Grants.Touched.Length;
         Overlay.Stage(entry);
-        return TryAppend(entry, Metadata.None, default, out _);
+        if (!HasRoomWithLapses(entry, Metadata.None, companions: null) || !TryAppend(entry, Metadata.None, default, out _))
+        {
+            return false;
+        }
+
+        LapseTouched(touched);
+        return true;
     }
 }

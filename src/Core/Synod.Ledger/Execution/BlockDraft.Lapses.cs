@@ -2,16 +2,24 @@ namespace Synod.Ledger;
 
 /// <content>
 /// Grants that are due. Only a portion lapses in each block, so that commands never wait long. The grants of a command's accounts lapse
-/// before it is decided, so a backlog changes no holder's outcome.
+/// before it is decided, so a backlog changes no holder's outcome. An amount that returns to an expired grant lapses right after its entry.
 /// </content>
 public sealed partial class BlockDraft
 {
+    // An upper bound: a lapse has five names of at most 128 characters, and a few short fields.
+    private const int MaxBytesOfLapse = 840;
+
+    // The block's lapses in order, each with its grant as it was before. Null while there is none.
+    private List<(ulong Index, AccountId Holder, Grant Grant)>? _lapses;
+
     /// <summary>The source of the ids of lapses. No id is looked up for a lapse, so clients must not be able to predict them.</summary>
     public RandomSource? Entropy { get; set; }
 
-    /// <summary>An account's expired grants that have an amount left after the entries so far. They lapse next.</summary>
-    public IEnumerable<Grant> DueGrantsOf(AccountId holder) =>
-        Overlay.Grants.Of(holder).TakeWhile(grant => grant.ExpiresAt <= Timestamp).Where(grant => !grant.Left.IsZero);
+    /// <summary>The grants that have lapsed after an entry of this block, each as it was before its lapse.</summary>
+    /// <param name="index">The entry's position in the shard's tree.</param>
+    public IEnumerable<(AccountId Holder, Grant Grant)> LapsesAfter(ulong index) => _lapses is null
+        ? []
+        : _lapses.Skip(_lapses.FindLastIndex(lapse => lapse.Index <= index) + 1).Select(lapse => (lapse.Holder, lapse.Grant));
 
     /// <summary>Appends lapses in the order of expiry, until there are this many or the block is full. Returns their number.</summary>
     private int LapseDue(int limit)
@@ -77,32 +85,72 @@ public sealed partial class BlockDraft
 
     private TransferList? TransfersOfOpen(TransactionId id) => Overlay.Pendings.TryGetOpen(id, out var open) ? open.Transfers : null;
 
-    private bool TryCatchUp(AccountId id)
+    private bool TryCatchUp(AccountId id) => !IsBehind(id) || (TryExpireOnBothSides(id) && TryLapseOn(id));
+
+    /// <summary>True if an account has grants, and one of them or one of its reservations is due.</summary>
+    private bool IsBehind(AccountId id)
     {
         if (Overlay.Grants.Of(id).Count == 0)
-        {
-            return true;
-        }
-
-        if (!_isNothingDue && !TryExpireOnBothSides(id))
         {
             return false;
         }
 
-        // The end of a reservation may release to an expired grant, so the lapses come after it.
-        return TryLapseOn(id);
+        return Overlay.Grants.FirstDueOf(id, Timestamp) is not null
+            || (!_isNothingDue && (HasDueReservation(isDebit: true) || HasDueReservation(isDebit: false)));
+
+        bool HasDueReservation(bool isDebit) => Overlay.FirstDueOf(new AccountSide(id, isDebit)) is not null;
     }
 
     /// <summary>Lapses the due grants that a reservation is about to release to, so that their rest keeps the date of the expiry.</summary>
     private bool TryLapseBefore(Reservation due) =>
         due.Draws is not { } draws || Overlay.IsSealed || draws.All(draw => TryLapseOn(due.Transfers[draw.Transfer].Debit));
 
-    /// <summary>Lapses the grants that a change has ended. Without room, the next block lapses them.</summary>
-    private void LapseAfter(GrantExpiryChanged changed)
+    /// <summary>
+    /// False if an entry must wait for the next block, because the lapses that it causes might not fit into this one. An empty block takes
+    /// it anyway, since no later block has more room.
+    /// </summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="metadata">Its metadata.</param>
+    /// <param name="companions">The entries around it; null for none.</param>
+    private bool HasRoomWithLapses(Entry entry, Metadata metadata, Companions? companions)
     {
-        foreach (var grant in changed.Grants)
+        var lapses = CountExpiredGrants(companions?.Before is [.., PendingVoided release] ? release : entry);
+        if (lapses == 0 || IsEmpty)
         {
-            if (!TryLapseOn(grant.Holder))
+            return true;
+        }
+
+        Entry[] all = [.. companions?.Before ?? [], entry, .. companions?.After ?? []];
+        return HasRoomFor(SizeOf(all) + SizeOfAttachment(metadata) + (lapses * MaxBytesOfLapse), all.Length + lapses);
+    }
+
+    /// <summary>An upper bound of the expired grants to which an entry refunds or releases amounts.</summary>
+    private int CountExpiredGrants(Entry entry)
+    {
+        if (entry is TransactionPosted { Reverses: not null, Additions.GrantChanges: { } returns } refund)
+        {
+            return CountExpired(returns, refund.Transfers, transfer => transfer.Credit);
+        }
+
+        return entry is ResolutionEntry end && Overlay.Pendings.TryGetOpen(end.Id, out var open) && open.Draws is { } draws
+            ? CountExpired(draws, open.Transfers, transfer => transfer.Debit)
+            : 0;
+    }
+
+    private int CountExpired(ValueList<GrantChange> changes, TransferList transfers, Func<Transfer, AccountId> holderOf) =>
+        changes.Count(change => Overlay.Grants.ExpiryOf(GrantKey.Of(holderOf(transfers[change.Transfer]), Grant.Of(change))) <= Timestamp);
+
+    /// <summary>
+    /// Lapses the due grants of each holder whose grants the newest entries have changed, as far as there is room. Those entries may have
+    /// ended a grant, or refilled an expired one.
+    /// </summary>
+    /// <param name="first">The length that <see cref="GrantOverlay.Touched"/> had before those entries.</param>
+    private void LapseTouched(int first)
+    {
+        var end = Overlay.IsSealed ? first : Overlay.Grants.Touched.Length;
+        for (var i = first; i < end; i++)
+        {
+            if (!TryLapseOn(Overlay.Grants.Touched[i].Holder))
             {
                 return;
             }
@@ -134,7 +182,34 @@ public sealed partial class BlockDraft
             throw new InvalidOperationException($"The lapse of the grant '{due.Transaction}' is refused. {refusal.Detail}");
         }
 
-        return TryAppendWithoutAuthor(lapse);
+        if (!TryAppendWithoutAuthor(lapse))
+        {
+            return false;
+        }
+
+        _lapses ??= [];
+        _lapses.Add((NextIndex - 1, holder, due));
+        return true;
+    }
+
+    /// <summary>True if a transaction of a batch credits a holder whose due entries must come first, as they do for a command.</summary>
+    private bool CreditsHolderBehind(TransactionBatch transactions, int number)
+    {
+        // Nothing is due in a draft on an undecided block.
+        if (Overlay.Grants.AreNone || _before is not null)
+        {
+            return false;
+        }
+
+        foreach (ref readonly var transfer in TransfersOf(transactions, number))
+        {
+            if (IsBehind(transfer.Credit))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>True if a transaction of a batch debits an account that has grants, and so is not a plain posting.</summary>

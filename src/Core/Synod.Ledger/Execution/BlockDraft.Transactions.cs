@@ -118,9 +118,12 @@ public sealed partial class BlockDraft
         RequireLedger();
         index = NextIndex;
         other = null;
-        if (!transactions.IsPosting(number) || !IsNew(transactions, number, history) || DebitsGrants(transactions, number))
+        if (!transactions.IsPosting(number)
+            || !IsNew(transactions, number, history)
+            || DebitsGrants(transactions, number)
+            || CreditsHolderBehind(transactions, number))
         {
-            // Detecting a repeat and drawing need the whole command, and the previous block must be decided first.
+            // Repeats, draws and lapses need the whole command, and the previous block must be decided first.
             return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
         }
 

@@ -241,7 +241,9 @@ public sealed partial class BlockDraft
         }
 
         var companions = CompanionsOf(entry, decision, missing, frozen);
-        var isReady = companions is null || TryPrecede(entry, decision.Metadata, companions);
+        var touched = Overlay.Grants.Touched.Length;
+        var isReady = HasRoomWithLapses(entry, decision.Metadata, companions)
+            && (companions is null || TryPrecede(entry, decision.Metadata, companions));
         if (!isReady || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
             // No later block has more room than an empty one.
@@ -252,7 +254,8 @@ public sealed partial class BlockDraft
         _addedBytes += addedBytes;
         NoteStagedFeature();
         companions?.After.ForEach(AppendAccepted);
-        AppendWorkDueAfter(entry);
+        LapseTouched(touched);
+        PostIfDue(entry);
         outcome = new Outcome.Applied(index);
         return true;
     }
@@ -332,17 +335,13 @@ public sealed partial class BlockDraft
         return true;
     }
 
-    // A scheduled transaction whose time has passed is posted at once. Likewise a grant lapses if its new expiry has passed.
-    private void AppendWorkDueAfter(Entry entry)
+    // A scheduled transaction whose time has passed is posted at once.
+    private void PostIfDue(Entry entry)
     {
         if (entry is TransactionReserved { Additions.PostAt: not null } reserved)
         {
             // Without room, the next block posts it.
             _ = TryExpireIfDue(reserved.Id);
-        }
-        else if (entry is GrantExpiryChanged changed)
-        {
-            LapseAfter(changed);
         }
     }
 

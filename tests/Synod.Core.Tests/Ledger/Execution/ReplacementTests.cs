@@ -136,7 +136,7 @@ public sealed class ReplacementTests : IDisposable
         Assert.Equal("Drawn old 30, Drawn new 5", _shard.ChangesOf(For("a", Hold("b", 40))));
         Assert.Equal("Lapsed old 20 at 10", _shard.Lapses());
         Assert.Equal("Drawn old 12", _shard.Next(21).ChangesOf(For("b", Pay("c", 12))));
-        Assert.Equal("Lapsed old 18 at 21", _shard.Next(22).Lapses());
+        Assert.Equal("Lapsed old 18 at 21", _shard.Lapses());
         Assert.Equal("new 5/0, = 105", _shard.Wallet());
     }
 
@@ -147,7 +147,7 @@ public sealed class ReplacementTests : IDisposable
 
         _shard.Next(21).Have(new PostPending(Make.Id("b"), [new(12)]) { EffectiveAt = Make.At(15) });
 
-        Assert.Equal("Lapsed old 18 at 15", _shard.Next(22).Lapses());
+        Assert.Equal("Lapsed old 18 at 15", _shard.Lapses());
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class ChangedGrantTests : IDisposable
         Assert.Equal("P 0/100, K 20/180, = 270", _shard.Next(110).Have(End("P")).Wallet());
 
         Assert.Equal("Drawn P 60", _shard.Next(120).ChangesOf(Make.PostIt("job", 60)));
-        Assert.Equal("Lapsed P 40 at 120", _shard.Next(121).Lapses());
+        Assert.Equal("Lapsed P 40 at 120", _shard.Lapses());
         Assert.Equal("K 150/0, = 120", _shard.Have(Pay("order", 50)).Wallet());
         Assert.Equal("Drawn K 200", _shard.ChangesOf(ChargeBack("dispute", "K")));
         Assert.Equal("= -80", _shard.Wallet());
@@ -27,7 +27,7 @@ public sealed class ChangedGrantTests : IDisposable
         Assert.Equal("Returned K 50", _shard.ChangesOf(Refund("back", "order")));
         Assert.Equal("= -30", _shard.Wallet());
         Assert.Equal("Returned P 60", _shard.Next(130).ChangesOf(Refund("sorry", "job")));
-        Assert.Equal("Lapsed P 60 at 130", _shard.Next(131).Lapses());
+        Assert.Equal("Lapsed P 60 at 130", _shard.Lapses());
         Assert.Equal("Returned K 200", _shard.ChangesOf(Refund("won", "dispute")));
         Assert.Equal("K 200/0, = 170", _shard.Wallet());
     }
@@ -101,7 +101,7 @@ public sealed class ChangedGrantTests : IDisposable
     {
         _shard.Have(Give("A", 30, until: 100), Pay("order", 30)).Next(3).Have(Expire("A", expiry));
 
-        Assert.Equal(lapses, _shard.Next(refunded).Have(Refund("back", "order")).Next(refunded + 1).Lapses());
+        Assert.Equal(lapses, _shard.Next(refunded).Have(Refund("back", "order")).Lapses());
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class ChangedGrantTests : IDisposable
         Assert.Contains("Add pastOverdraft", _shard.Against(Refund("dispute", "A", 20)), StringComparison.Ordinal);
         Assert.Equal("B 20/0, = 5", _shard.Have(ChargeBack("dispute", "A", 20)).Wallet());
         Assert.Equal("B 20/0, = 15", _shard.Next(200).Have(Refund("r1", "order", 10)).Next(201).Wallet());
-        Assert.Equal("Lapsed A 10 at 201", _shard.Have(Refund("r2", "order")).Next(202).Lapses());
+        Assert.Equal("Lapsed A 10 at 201", _shard.Have(Refund("r2", "order")).Lapses());
         Assert.Equal("B 20/0, = 20", _shard.Wallet());
     }
 

@@ -129,7 +129,7 @@ public class GrantFormatTests
         var restored = SnapshotCodec.Decode(SnapshotCodec.Encode(shard.State));
         Assert.Equal(shard.State.NextExpiry, restored.NextExpiry);
 
-        Assert.Equal("A 30/0, C 1/0, = 31", shard.Next(150).Have(Refund("back", "order")).Wallet());
+        Assert.Equal("A 30/0, C 1/0, = 31", shard.Next(150).HaveWithoutLapse(Refund("back", "order")).Wallet());
         restored.Commit(restored.Replay(BlockCodec.Decode(shard.Blocks[^1])));
 
         Assert.Equal(SnapshotCodec.Encode(shard.State), SnapshotCodec.Encode(restored));
@@ -146,7 +146,7 @@ public class GrantFormatTests
     private static TestShard WithEverything()
     {
         var shard = Open().Have(Give("A", 30, until: 100), Give("B", 20, until: 300), Give("C", 1, until: 400, to: "bob"));
-        shard.Have(Pay("order", 10), Hold("job", 25)).Next(150).Have(Refund("back", "order")).Commit();
+        shard.Have(Pay("order", 10), Hold("job", 25)).Next(150).HaveWithoutLapse(Refund("back", "order")).Commit();
         return shard;
     }
 }

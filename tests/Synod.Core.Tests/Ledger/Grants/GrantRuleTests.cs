@@ -19,13 +19,11 @@ public sealed class GrantRuleTests : IDisposable
         Assert.Equal("A 0/30, B 20/30, = 180", _shard.Wallet());
 
         Assert.Equal("Drawn A 20", _shard.Next(110).ChangesOf(Make.PostIt("job", 20)));
-        Assert.Equal("A 10/0, B 50/0, = 160", _shard.Wallet());
-        Assert.Equal("Lapsed A 10 at 110", _shard.Next(111).Lapses());
+        Assert.Equal("Lapsed A 10 at 110", _shard.Lapses());
         Assert.Equal("B 50/0, = 150", _shard.Wallet());
 
         Assert.Equal("Returned A 20", _shard.Next(120).ChangesOf(Refund("sorry", "job")));
-        Assert.Equal("A 20/0, B 50/0, = 170", _shard.Wallet());
-        Assert.Equal("Lapsed A 20 at 120", _shard.Next(121).Lapses());
+        Assert.Equal("Lapsed A 20 at 120", _shard.Lapses());
         Assert.Equal("B 50/0, = 150", _shard.Wallet());
     }
 
@@ -113,18 +111,63 @@ public sealed class GrantRuleTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, "Lapsed A 30 at 110")]
-    [InlineData(true, "")]
-    public void A_release_to_an_expired_grant_lapses_before_a_top_up_or_after_it_with_the_same_result(bool isInColumns, string before)
+    [InlineData("void", false)]
+    [InlineData("void", true)]
+    [InlineData("timeout", false)]
+    [InlineData("timeout", true)]
+    [InlineData("timeout in a backlog", false)]
+    [InlineData("timeout in a backlog", true)]
+    public void A_release_to_an_expired_grant_lapses_in_the_next_entry(string end, bool isInColumns)
     {
-        _shard.Have(Give("A", 30, until: 100), Hold("job", 30)).Next(110).Have(Make.VoidIt("job"));
-        var topUp = TopUp("top-up", 5);
+        _shard.Have(Give("A", 5, until: 10), Hold("job", 5, timeout: end == "void" ? null : 20)).Next(60, expire: end == "timeout");
+        if (end == "void")
+        {
+            _shard.Have(Make.VoidIt("job"));
+        }
 
+        var topUp = TopUp("top-up", 7);
         Assert.IsType<Outcome.Applied>(isInColumns ? _shard.Do(Columns(topUp), 0) : _shard.Do(topUp));
 
-        Assert.Equal(before, _shard.Lapses());
-        Assert.Equal("Lapsed A 30 at 110", before + _shard.Next(111).Lapses());
-        Assert.Equal("= 5", _shard.Wallet());
+        var effects = _shard.Draft.Effects;
+        Assert.Equal(["", "Lapsed A 5", ""], effects.Select(effect => Describe(effect.Entry)));
+        Assert.Equal(7, effects[^1].Accounts.Single(one => one.Id == Make.Account("ada")).Totals.Balance(NormalSide.Credit));
+    }
+
+    [Fact]
+    public void A_block_of_version_2_that_leaves_a_release_to_the_next_block_is_replayed_and_audited()
+    {
+        _shard.Have(Give("A", 30, until: 100), Hold("job", 30)).Next(110).HaveWithoutLapse(Make.VoidIt("job"));
+
+        Assert.Equal("A 30/0, = 30", _shard.Wallet());
+        Assert.Equal("Lapsed A 30 at 110", _shard.Next(111).Lapses());
+    }
+
+    [Fact]
+    public void A_top_up_in_columns_follows_the_lapses_of_its_account_during_a_backlog()
+    {
+        _shard.Have(Give("A", 30, until: 100)).Next(200, expire: false);
+
+        Assert.IsType<Outcome.Applied>(_shard.Do(Columns(TopUp("top-up", 7)), 0));
+
+        Assert.Equal(["Lapsed A 30", ""], _shard.Draft.Effects.Select(effect => Describe(effect.Entry)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_return_waits_for_a_block_that_has_room_for_its_lapse(bool isRefund)
+    {
+        _shard.Have(Give("A", 30, until: 100), Hold("job", 10), Pay("order", 20)).Next(200);
+        Command command = isRefund ? Refund("back", "order") : Make.VoidIt("job");
+        var draft = _shard.Draft;
+        while (draft.EntryCount < Block.MaxEntries - 1)
+        {
+            draft.PassTime();
+        }
+
+        Assert.False(draft.TryExecute(command, _shard.History, default, out _));
+
+        Assert.Equal($"Lapsed A {(isRefund ? 20 : 10)} at 201", _shard.Next(201).Have(command).Lapses());
     }
 
     [Fact]
@@ -234,7 +277,7 @@ public sealed class GrantRuleTests : IDisposable
     {
         _shard.Have(Give("A", 30, until: 100), Pay("order", 30)).Next(200).Have(Refund("r", "order") with { EffectiveAt = Make.At(50) });
 
-        Assert.Equal("Lapsed A 30 at 100", _shard.Next(201).Lapses());
+        Assert.Equal("Lapsed A 30 at 100", _shard.Lapses());
     }
 
     [Fact]

@@ -28,6 +28,17 @@ internal static class Wallets
 
     public static ChangeGrant End(string id) => ChangeGrant.End(Make.Id(id));
 
+    /// <summary>Appends the entry of a block's first command without the lapses that follow it, as versions before 3.0 did.</summary>
+    public static TestShard HaveWithoutLapse(this TestShard shard, Command command)
+    {
+        var trial = shard.Draft.Recreate();
+        Assert.True(trial.TryExecute(command, shard.History, default, out var outcome));
+        var entry = trial.Effects[(int)(Assert.IsType<Outcome.Applied>(outcome).Index - trial.FirstIndex)].Entry;
+        Assert.Null(shard.Draft.Overlay.Stage(entry));
+        Assert.True(shard.Draft.TryAppend(entry, EntryCodec.Encode(entry), Metadata.None, default, out _));
+        return shard;
+    }
+
     /// <summary>Executes a command that must be refused because of a grant, and returns the reason.</summary>
     public static string Against(this TestShard shard, Command command)
     {

@@ -10,8 +10,9 @@ internal static class BalanceChanges
 {
     /// <summary>Returns the events that match a filter which asks for balances, with their <see cref="LedgerEvent.Balances"/>.</summary>
     /// <param name="events">Events of the shard, oldest first.</param>
+    /// <param name="lapses">The lapses to leave out of the balances. It has noted all the events.</param>
     public static async ValueTask<LedgerEvent[]> AddAsync(
-        LedgerEvent[] events, EventFilter filter, ShardReads shard, CancellationToken cancellationToken)
+        LedgerEvent[] events, ImmediateLapses lapses, EventFilter filter, ShardReads shard, CancellationToken cancellationToken)
     {
         if (filter is { Crosses: not null, Prefix.Length: > 0 })
         {
@@ -23,7 +24,8 @@ internal static class BalanceChanges
 
         async ValueTask<LedgerEvent[]> MatchingAsync(LedgerEvent[] some, Func<AccountId, bool> isWanted)
         {
-            var changes = await ReadAsync(some, isWanted, shard, cancellationToken);
+            var posted = await ReadAsync(some, isWanted, shard, cancellationToken);
+            var changes = some.Zip(posted, (happened, all) => Array.ConvertAll(all, one => lapses.SubtractFrom(one, happened.Place.Index)));
             return
             [
                 .. some.Zip(changes)

@@ -70,7 +70,8 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
             var fitting = (await EventsOfAsync(candidates, shard, cancellationToken)).Where(Filter.Fits).ToArray();
             if (Filter.HasBalances)
             {
-                fitting = await BalanceChanges.AddAsync(fitting, Filter, shard, cancellationToken);
+                var lapses = await ReadLapsesAsync(candidates, shard, cancellationToken);
+                fitting = await BalanceChanges.AddAsync(fitting, lapses, Filter, shard, cancellationToken);
             }
 
             await originals.PrefetchAsync(fitting.Select(happened => happened.Creation), cancellationToken);
@@ -89,6 +90,18 @@ internal sealed record ReadShardEvents(EventFilter Filter, ulong From, int Limit
 
         var marked = events.ConvertAll(happened => happened with { Timeline = signers.TimelineOf(happened.Place.Index + 1) });
         return new ShardEvents(marked, next, next < size ? last : null) { Timeline = next > From ? signers.TimelineOf(next) : Timeline };
+    }
+
+    private static async ValueTask<ImmediateLapses> ReadLapsesAsync(
+        List<EntryInBlock> entries, ShardReads shard, CancellationToken cancellationToken)
+    {
+        var lapses = new ImmediateLapses(shard);
+        foreach (var (index, block) in entries)
+        {
+            await lapses.NoteAsync(index, block, cancellationToken);
+        }
+
+        return lapses;
     }
 
     private static async ValueTask<LedgerEvent> DescribeAsync(
