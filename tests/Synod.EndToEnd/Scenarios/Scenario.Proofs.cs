@@ -46,7 +46,8 @@ public partial class Scenario
         Assert.Empty(await bank.FindAsync("metadata.state=paid"));
         var later = LedgerReceipt.Verify(await bank.TextAsync("transactions/my:1/receipt?of=metadata"), await KeysAsync(bank));
         Assert.Equal(receipt.MetadataVersions.Select(version => version.Entry), later.MetadataVersions.Select(version => version.Entry));
-        await MarkAsync(bank, "my:1", """{"new": "yes"}""").Is(200, """metadata={"new":"yes"}""");
+        await bank.PatchAsync("transactions/my:1", """{"metadata": {"new": "yes"}, "revision": 2}""")
+            .Is(200, """metadata={"new":"yes"}""");
     });
 
     [ContractFact]

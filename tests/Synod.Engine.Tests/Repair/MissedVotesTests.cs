@@ -283,7 +283,7 @@ public sealed class MissedVotesTests
         }
 
         Assert.Null((await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
-        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state));
+        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state) { Revision = 0 });
         Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
     }
 
@@ -308,7 +308,7 @@ public sealed class MissedVotesTests
         Assert.IsType<CommandResult.Done>(results[2]);
 
         BeforeNoteLists(() => { });
-        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state));
+        await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state) { Revision = 0 });
         Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
 
         void BeforeNoteLists(Action action) => Array.ForEach([1, 2, 3], number => rig.Store[number].Alarms.BeforeNoteList = action);

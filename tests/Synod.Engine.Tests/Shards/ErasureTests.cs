@@ -59,13 +59,34 @@ public class ErasureTests
     }
 
     [Fact]
+    public async Task A_late_retry_without_a_revision_does_not_write_erased_metadata_back()
+    {
+        await using var machine = new Machine();
+        var server = await StartAsync(machine);
+        var ofAccount = new ChangeAccount(Ada.Account!.Value, null) { Metadata = MetadataOf("name", "Lady Lovelace") };
+        var ofPayment = new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("from", "Charles"));
+        await server.SubmitOneAsync(ofPayment);
+        await EraseAsync(server, Ada);
+        await EraseAsync(server, Gift);
+
+        var results = await server.SubmitAsync(Bank, [ofAccount, ofPayment], default);
+
+        var refusals = results.Select(result => Assert.IsType<CommandResult.Refused>(result).Why).ToArray();
+        Assert.Equal([RefusalCode.AccountChanged, RefusalCode.MetadataChanged], refusals.Select(why => why.Code));
+        Assert.EndsWith("needs the revision, 3.", refusals[0].Detail, StringComparison.Ordinal);
+        Assert.Empty(Finds(machine, "Lovelace", "Charles"));
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(ofAccount with { Metadata = null, Status = AccountStatus.Frozen }));
+        Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(ofAccount));
+    }
+
+    [Fact]
     public async Task New_metadata_can_be_given_and_erased_again()
     {
         await using var machine = new Machine();
         var server = await StartAsync(machine);
         await EraseAsync(server, Ada);
 
-        await server.SubmitOneAsync(new ChangeAccount(Ada.Account!.Value, null) { Metadata = MetadataOf("name", "Augusta") });
+        await server.SubmitOneAsync(new ChangeAccount(Ada.Account!.Value, 3) { Metadata = MetadataOf("name", "Augusta") });
         Assert.Equal("Augusta", (await FindAdaAsync(server)).Metadata!.Pairs[0].Value);
 
         Assert.Equal((4, 0), await EraseAsync(server, Ada));
@@ -188,7 +209,7 @@ public class ErasureTests
         Assert.True(await HasTermAsync(index, "note", "flowers"));
 
         await EraseAsync(server, Gift);
-        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")));
+        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")) { Revision = 1 });
         await standby.CatchUpAsync(default);
 
         Assert.False(await HasTermAsync(index, "note", "flowers"));
@@ -207,7 +228,7 @@ public class ErasureTests
         await EraseAsync(server, Gift);
         await standby.CatchUpAsync(default);
         var record = standby.Chain.State.Settings[MetadataErased.SettingName];
-        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")));
+        await server.SubmitOneAsync(new ChangeMetadata(Gift.Transaction!.Value, MetadataOf("note", "checked")) { Revision = 0 });
         await EraseAsync(server, Ada);
         await standby.CatchUpAsync(default);
 

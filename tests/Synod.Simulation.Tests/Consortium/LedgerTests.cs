@@ -117,6 +117,21 @@ public class LedgerTests
     }
 
     [SimulatedFact]
+    public async Task A_member_orders_no_change_of_its_erased_metadata_without_a_revision()
+    {
+        await using var all = await Consortium.FoundAsync();
+        var mark = new ChangeMetadata(TransactionId.Parse("bolt:1"), Pairs(("payer", "a secret")));
+        await all[1].DoAsync(Pay("bolt:1", "bolt:cash", "cargo:cash"), mark);
+        await all[1].Ledgers.EraseMetadataAsync(Name, new(mark.Id), default);
+
+        var result = Assert.Single(await all[1].Ledgers.SubmitAsync(Name, [mark], default));
+
+        Assert.Equal(RefusalCode.MetadataChanged, Assert.IsType<CommandResult.Refused>(result).Why.Code);
+        await all[1].DoAsync(mark with { Revision = 1 });
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [SimulatedFact]
     public async Task Changes_of_metadata_are_merged_and_compared_by_the_member_that_has_it()
     {
         await using var all = await Consortium.FoundAsync();

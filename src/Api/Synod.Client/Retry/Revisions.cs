@@ -24,4 +24,21 @@ internal static class Revisions
             }
         }
     }
+
+    /// <summary>
+    /// Sends a change without a revision, which saves a read. Only erased metadata refuses that, and the change is then sent as by
+    /// <see cref="ChangeNewestAsync"/>.
+    /// </summary>
+    public static async Task<T> ChangeUnconditionallyAsync<T>(Func<Task<int>> read, Func<int?, Task<T>> send, string stale)
+    {
+        try
+        {
+            // The embedded client keeps its calls out of the caller's synchronization context.
+            return await send(null).ConfigureAwait(false);
+        }
+        catch (SynodProblemException refusal) when (refusal.Problem.Code == stale && !refusal.FollowsUnknown)
+        {
+            return await ChangeNewestAsync(read, send, stale).ConfigureAwait(false);
+        }
+    }
 }

@@ -27,8 +27,18 @@ internal sealed partial class EmbeddedClient
     {
         ArgumentNullException.ThrowIfNull(change);
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
-        var request = new SubmitOne("change-account", ledger, change);
-        return AskAsync(async call => await call.ReadBackAsync(ledger, change.Id, await call.SendAsync(request)), cancellationToken);
+        return change.Revision is null
+            ? Revisions.ChangeUnconditionallyAsync(ReadRevisionAsync, SendAsync, ProblemCodes.AccountChanged)
+            : SendAsync(change.Revision);
+
+        async Task<int> ReadRevisionAsync() =>
+            (await ReadAccountAsync(ledger, change.Id, at: null, local: false, cancellationToken)).Revision;
+
+        Task<AccountDetails> SendAsync(int? revision)
+        {
+            var request = new SubmitOne("change-account", ledger, change with { Revision = revision });
+            return AskAsync(async call => await call.ReadBackAsync(ledger, change.Id, await call.SendAsync(request)), cancellationToken);
+        }
     }
 
     public Task<AccountDetails> ReadAccountAsync(

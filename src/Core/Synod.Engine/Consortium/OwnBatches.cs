@@ -168,7 +168,7 @@ internal sealed class OwnBatches(
         var end = piece.First + piece.Count;
         for (var i = first; i < end; i++)
         {
-            var refusal = source.AreColumns ? null : FormerIssuers.RefusalOf(chain.State, self.Name, source[i], history);
+            var refusal = source.AreColumns ? null : RefusalOf(source[i], self, history);
             if (refusal is not null && i == first)
             {
                 source.Answer(first, [new Answer(new CommandResult.Refused(refusal))]);
@@ -183,6 +183,10 @@ internal sealed class OwnBatches(
 
         return new(source, first, end - first);
     }
+
+    private Refusal? RefusalOf(Command command, Member self, History history) =>
+        FormerIssuers.RefusalOf(chain.State, self.Name, command, history)
+        ?? ErasedMetadata.RefusalOf(chain.State, self.Name, command, history);
 
     private bool TryAdd(OrderWriter writer, WaitingCommands source, int index, History history) => source.Transactions is { } batch
         ? writer.TryAdd(batch, index, source.Author)

@@ -32,7 +32,13 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(Refusals.AccountNotFound(change.Id));
         }
 
-        var metadata = overlay.FindNewestMetadata(change.Id) ?? history.NewestMetadata.GetValueOrDefault(change.Id);
+        var metadataInBlock = overlay.FindNewestMetadata(change.Id);
+        if (overlay.Members is null && metadataInBlock is null && ErasedMetadata.RefusalOf(change, account, history) is { } erased)
+        {
+            return Decision.Refused(erased);
+        }
+
+        var metadata = metadataInBlock ?? history.NewestMetadata.GetValueOrDefault(change.Id);
         var before = account.Change?.Index ?? account.OpenedAt;
         var overdraft = change.Overdraft ?? account.Overdraft;
         var status = change.Status ?? account.Status;

@@ -312,6 +312,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.TransactionNotFound(change.Id));
         }
 
+        if (overlay.Members is null && ErasedMetadata.RefusalOf(change, known) is { } erased)
+        {
+            return Decision.Refused(erased);
+        }
+
         var revision = known.Change?.Revision ?? 0;
         var before = known.Change?.Index ?? known.Index;
         var (metadata, isSame) = change.ResultOn(known.NewestMetadata, out var limit);

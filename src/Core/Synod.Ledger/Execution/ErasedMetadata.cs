@@ -1,0 +1,40 @@
+namespace Synod.Ledger;
+
+/// <summary>
+/// Refuses to put new metadata in the place of erased metadata, unless the change names a revision. A change has no id, so a late retry
+/// of an unconditional one would write the erased values back.
+/// </summary>
+public static class ErasedMetadata
+{
+    /// <summary>
+    /// The refusal of a consortium member's command; null for none. Only that member has the metadata, so it checks before it signs.
+    /// </summary>
+    /// <param name="state">The member's state.</param>
+    /// <param name="member">Its name.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="history">The facts of earlier blocks that the command needs.</param>
+    public static Refusal? RefusalOf(ShardState state, string member, Command command, History history) => command switch
+    {
+        ChangeAccount change when MetadataErased.MemberOf(new(change.Id)) == member && state.TryGetAccount(change.Id, out var account) =>
+            RefusalOf(change, account, history),
+        ChangeMetadata change when MetadataErased.MemberOf(new(change.Id)) == member && history.Find(change.Id) is { } known =>
+            RefusalOf(change, known),
+        _ => null,
+    };
+
+    internal static Refusal? RefusalOf(ChangeAccount change, Account account, History history)
+    {
+        var isErased = history.NewestMetadata.TryGetValue(change.Id, out var newest) && newest is null;
+        return isErased && change is { Revision: null, Metadata.IsEmpty: false }
+            ? new Refusal(RefusalCode.AccountChanged, Describe($"account '{change.Id}'", account.Revision))
+            : null;
+    }
+
+    internal static Refusal? RefusalOf(ChangeMetadata change, KnownTransaction known) =>
+        known.NewestMetadata is null && change is { Revision: null, Set.IsEmpty: false }
+            ? new Refusal(RefusalCode.MetadataChanged, Describe($"transaction '{change.Id}'", known.Change?.Revision ?? 0))
+            : null;
+
+    private static string Describe(string owner, int revision) =>
+        $"The metadata of the {owner} was erased, and a late retry must not write it back. New metadata needs the revision, {revision}.";
+}
