@@ -5,8 +5,8 @@ import (
 	"net/http"
 )
 
-// unlessReleased refuses the repeat of a reservation that is voided or has expired. The service answers it with 200, which a caller would
-// take to mean that the money is reserved.
+// unlessReleased refuses the repeat of a reservation that is voided or has expired. A service before 3.0 answers it with 200, which a
+// caller would take to mean that the money is reserved.
 func unlessReleased(transaction Transaction, err error) (Transaction, error) {
 	var code Code
 	var end, successor string

@@ -1,4 +1,4 @@
-// The service answers the repeat of a reservation with 200 even if its money was released. A caller must not take that for a success.
+// A service before 3.0 answers the repeat of a reservation with 200 even if its money was released. That is no success.
 
 import { Refused } from './errors.js';
 import type { ProblemCode, Transaction } from './models.js';

@@ -1,8 +1,8 @@
 namespace Synod.Client;
 
 /// <summary>
-/// Refuses the retry of a pending transaction whose money was released. The service responds to that retry with 200, which a caller would
-/// take to mean that the money is reserved.
+/// Refuses the retry of a pending transaction whose money was released. A service before 3.0 responds to that retry with 200, which a
+/// caller would take to mean that the money is reserved.
 /// </summary>
 internal static class Released
 {
@@ -12,7 +12,6 @@ internal static class Released
     /// <exception cref="SynodProblemException">It is.</exception>
     public static async Task<Written<TransactionDetails>> RefuseAsync(Task<Written<TransactionDetails>> write)
     {
-        // The embedded client keeps payments out of the caller's synchronization context.
         var written = await write.ConfigureAwait(false);
         return ProblemOf(written.Value) is { } problem ? throw new SynodProblemException(Status, problem) : written;
     }

@@ -48,10 +48,7 @@ public partial class Scenario
         await bank.GetAsync(Ada).Is(200, "debitsPending=200");
 
         await bank.SubmitAsync($"[{Raise("my:b", 999)}, {Raise("my:c", 5, "my:b")}]").Is(201);
-
-        // ILedgerGrain has no status in its results, so it refuses the retry.
-        var retry = bank.SubmitAsync(Raise("my:b", 999));
-        await (setting is OrleansClient ? retry.Refuses("422 already-replaced") : retry.Is(200, "resolution.replacedBy=my:c"));
+        await bank.SubmitAsync(Raise("my:b", 999)).Refuses("422 already-replaced").Is(422, "replacedBy=my:c");
         await bank.SubmitAsync($"[{Raise("my:d", 7)}]").Is(207, "results.0.problem.replacedBy=my:b");
         await bank.GetAsync("accounts/my:bob?consistency=strong").Is(200, "creditsPending=5");
     });

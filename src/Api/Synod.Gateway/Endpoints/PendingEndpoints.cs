@@ -60,7 +60,7 @@ internal static class PendingEndpoints
                     ProblemType.AlreadyReversed, ProblemType.AmountExceedsOriginal, ProblemType.AccountFrozen, ProblemType.AccountClosed,
                     ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.LimitReached, ProblemType.Undecided,
                     ProblemType.EffectiveBeforeOriginal, ProblemType.AgainstGrant, ProblemType.ShardFull, ProblemType.OutcomeUnknown,
-                    ProblemType.UpgradeIncomplete, ProblemType.AmbiguousRequest,
+                    ProblemType.UpgradeIncomplete, ProblemType.AmbiguousRequest, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired,
                 ],
             });
     }

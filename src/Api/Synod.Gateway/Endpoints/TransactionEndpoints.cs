@@ -148,6 +148,13 @@ internal static class TransactionEndpoints
 
     private static IResult Written(HttpContext httpContext, Caller caller, LedgerName ledger, CommandResult.Done done, TransactionView view)
     {
+        // The result of a void is at the entry that ends the transaction.
+        var isOfCreation = done.Place.Index == view.CreatedIn.Index;
+        if (isOfCreation && ReleasedRetries.RefusalOf(view) is { } released)
+        {
+            return new ProblemAnswer(ProblemMapper.ProblemOf(released));
+        }
+
         var body = ResponseMapper.Of(view);
         if (!caller.May(Right.Read, ledger))
         {

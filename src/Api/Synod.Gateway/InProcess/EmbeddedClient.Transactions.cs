@@ -11,7 +11,7 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        return Released.RefuseAsync(WriteAsync(ledger, transaction, transaction.Id, cancellationToken));
+        return WriteAsync(ledger, transaction, transaction.Id, cancellationToken);
     }
 
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
@@ -76,13 +76,20 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(reversal);
-        return Released.RefuseAsync(WriteAsync(ledger, reversal, reversal.Id, cancellationToken));
+        return WriteAsync(ledger, reversal, reversal.Id, cancellationToken);
     }
 
     public async Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
-        return (await WriteAsync(ledger, change, change.Id, cancellationToken)).Value;
+        return change.Revision is null
+            ? await Revisions.ChangeUnconditionallyAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged)
+            : await SendAsync(change.Revision);
+
+        async Task<int> ReadRevisionAsync() => (await ReadTransactionAsync(ledger, change.Id, local: false, cancellationToken)).Revision;
+
+        async Task<TransactionDetails> SendAsync(int? revision) =>
+            (await WriteAsync(ledger, change with { Revision = revision }, change.Id, cancellationToken)).Value;
     }
 
     public Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken) =>
@@ -103,6 +110,11 @@ internal sealed partial class EmbeddedClient
                     }))[0]
                     : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
                 var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
+                if (command is SubmitTransaction or ReverseTransaction && ReleasedRetries.RefusalOf(view) is { } released)
+                {
+                    throw new ProblemException(ProblemMapper.ProblemOf(released));
+                }
+
                 return new Written<TransactionDetails>(!done.IsRepeat, ResponseMapper.Of(view));
             },
             cancellationToken);

@@ -50,6 +50,21 @@ public class PendingTests(QuietHost quiet) : IClassFixture<QuietHost>
         await (await host.PostAsync(Transactions + "/t-1/reverse", """{"id":"t-2"}""")).ProblemAsync(422, "not-posted");
     }
 
+    [Theory]
+    [InlineData("", """{"id":"again","transfers":[{"debit":"cash","credit":"customers:42","amount":"1"}],"pending":{}}""")]
+    [InlineData("/t-1/reverse", """{"id":"again","pending":{}}""")]
+    public async Task The_retry_of_a_reservation_is_refused_once_it_is_voided(string path, string body)
+    {
+        await using var host = await ReservedAsync();
+        (await host.PostAsync(Transactions + "/t-1/post")).EnsureSuccessStatusCode();
+        Assert.Equal(HttpStatusCode.Created, (await host.PostAsync(Transactions + path, body)).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await host.PostAsync(Transactions + path, body)).StatusCode);
+
+        (await host.PostAsync(Transactions + "/again/void")).EnsureSuccessStatusCode();
+
+        await (await host.PostAsync(Transactions + path, body)).ProblemAsync(422, "already-voided");
+    }
+
     [Fact]
     public async Task The_reversals_id_may_stand_in_the_header()
     {

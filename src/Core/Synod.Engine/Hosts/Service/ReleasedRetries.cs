@@ -4,13 +4,18 @@ using Synod.Engine.Shards;
 namespace Synod.Engine.Hosts;
 
 /// <summary>
-/// Refuses the retry of a pending transaction whose money was released since. It is for results that do not show the transaction's status,
-/// where a caller would take "done" to mean that the money is reserved.
+/// Refuses the retry of a pending transaction whose money was released since. A caller would take "done" to mean that the money is
+/// reserved.
 /// </summary>
 /// <remarks>The state machine must still report that retry as done, since a coordinator resends its steps after a lost response.</remarks>
 public static class ReleasedRetries
 {
     private const int ReadsAtOnce = 64;
+
+    /// <summary>The refusal of a request that has created or repeated a transaction; null unless its money was released.</summary>
+    /// <param name="transaction">The transaction, as read after that request.</param>
+    public static Refusal? RefusalOf(TransactionView transaction) =>
+        ReleasedPending.RefusalOf(transaction.Creation.Id, transaction.Resolution);
 
     /// <summary>Awaits the results of commands, and returns them with a refusal in place of each such retry.</summary>
     public static async ValueTask<IReadOnlyList<CommandResult>> RefuseAsync(
