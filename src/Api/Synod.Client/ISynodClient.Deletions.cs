@@ -27,10 +27,25 @@ public partial interface ISynodClient
     /// </returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.GracePeriod"/>: the grace period has not ended.</para>
-    /// <para><see cref="ProblemCodes.LedgerConflict"/>: the ledger is not sealed.</para>
+    /// <para><see cref="ProblemCodes.LedgerConflict"/>: the ledger is not sealed, or has open scheduled transactions.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The purge may have begun. Call again.</exception>
     Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken = default);
+
+    /// <summary>Permanently destroys a sealed ledger, if need be with its open scheduled transactions. It is safe to retry.</summary>
+    /// <param name="name">The ledger.</param>
+    /// <param name="force">True to drop the scheduled transactions that are still open. They never post.</param>
+    /// <param name="cancellationToken">Stops the wait. The purge may have begun.</param>
+    /// <returns>
+    /// The state of the deletion. The data is gone once <see cref="ReadDeletionAsync"/> reports <see cref="LedgerState.Purged"/>.
+    /// </returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.GracePeriod"/>: the grace period has not ended.</para>
+    /// <para><see cref="ProblemCodes.LedgerConflict"/>: the ledger is not sealed, or has open scheduled transactions and
+    /// <paramref name="force"/> is false.</para>
+    /// </exception>
+    /// <exception cref="SynodOutcomeUnknownException">The purge may have begun. Call again.</exception>
+    Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, bool force, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the progress of a ledger's deletion.</summary>
     /// <returns>The state of the deletion; <see cref="LedgerState.Open"/> if the ledger was never sealed, or was reopened.</returns>

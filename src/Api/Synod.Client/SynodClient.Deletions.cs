@@ -13,7 +13,11 @@ public sealed partial class SynodClient
 
     /// <inheritdoc/>
     public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken = default) =>
-        AskOfDeletionAsync(ApiRequest.Post(ApiPath.Ledger(name) + "/purge"), cancellationToken);
+        PurgeLedgerAsync(name, force: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, bool force, CancellationToken cancellationToken = default) =>
+        AskOfDeletionAsync(ApiRequest.Post(ApiPath.Ledger(name) + (force ? "/purge?force=true" : "/purge")), cancellationToken);
 
     /// <inheritdoc/>
     public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken = default) =>

@@ -85,9 +85,10 @@ internal static class DeletionCommands
         var books = new SealedBooks(session, ledger);
         var exported = export is null ? null : await books.AuditAsync(export);
         var deletion = await session.Client.ReadDeletionAsync(ledger, session.Cancel);
+        var scheduled = deletion.State == LedgerState.Sealed ? await books.DescribeScheduledAsync() : null;
         if (deletion is { State: LedgerState.Sealed, At: { } sealedAt })
         {
-            string?[] found = [await books.DescribeScheduledAsync(), export is null ? await books.DescribePostedAsync(sealedAt) : null];
+            string?[] found = [scheduled, export is null ? await books.DescribePostedAsync(sealedAt) : null];
             string[] losses = [.. found.OfType<string>()];
             if (losses.Length > 0 && isConfirmed && export is null && !isForced)
             {
@@ -112,7 +113,8 @@ internal static class DeletionCommands
             session.Output.Note($"Warning: the purge has begun already, so '{export}' is not compared with the ledger.");
         }
 
-        return await session.Client.PurgeLedgerAsync(ledger, session.Cancel);
+        // The user has accepted the loss of the scheduled transactions only if the warning has named them, or with --force.
+        return await session.Client.PurgeLedgerAsync(ledger, force: isForced || scheduled is not null, session.Cancel);
     }
 
     private static void Confirm(CliHost host, TextReader answers, LedgerName ledger)

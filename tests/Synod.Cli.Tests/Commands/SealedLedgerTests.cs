@@ -1,3 +1,4 @@
+using System.Net;
 using Synod.Ledger;
 
 namespace Synod.Cli.Tests;
@@ -72,6 +73,21 @@ public sealed class SealedLedgerTests : BackedUpBank
 
         await DoAsync(Export);
         await DoAsync(Purge);
+    }
+
+    [Theory]
+    [InlineData("", HttpStatusCode.Conflict)]
+    [InlineData("?force=yes", HttpStatusCode.BadRequest)]
+    [InlineData("?force=true", HttpStatusCode.Accepted)]
+    public async Task The_service_itself_drops_a_scheduled_transaction_only_by_force(string query, HttpStatusCode status)
+    {
+        await ScheduleAsync("late", TimeSpan.FromDays(1));
+        await DoAsync("ledger delete bank");
+        using var http = new HttpClient();
+
+        using var response = await http.PostAsync($"{Server.Url}/v1/ledgers/bank/purge{query}", content: null);
+
+        Assert.Equal(status, response.StatusCode);
     }
 
     [Fact]

@@ -127,6 +127,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         "url" => Url,
         "eventId" => "0.1",
         "member" => "m1",
+        "force" => false,
         _ => ValuesFor(parameter.Member.Name).First(parameter.ParameterType.IsInstanceOfType),
     };
 

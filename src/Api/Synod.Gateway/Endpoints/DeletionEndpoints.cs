@@ -17,8 +17,9 @@ internal static class DeletionEndpoints
             "DeleteLedger", "Seals a ledger, and begins its grace period", ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown));
         routes.MapDelete(Route, UndeleteAsync).Produces<DeletionDetails>().Document(Doc(
             "UndeleteLedger", "Reopens a sealed ledger", ProblemType.OutcomeUnknown));
-        routes.MapPost("/v1/ledgers/{ledger}/purge", PurgeAsync).Produces<DeletionDetails>(202).Document(Doc(
-            "PurgeLedger", "Permanently destroys a sealed ledger", ProblemType.GracePeriod, ProblemType.OutcomeUnknown));
+        var purge = Doc("PurgeLedger", "Permanently destroys a sealed ledger", ProblemType.GracePeriod, ProblemType.OutcomeUnknown);
+        routes.MapPost("/v1/ledgers/{ledger}/purge", PurgeAsync).Produces<DeletionDetails>(202)
+            .Document(purge with { Query = [QueryDoc.Force] });
         routes.MapGet(Route, FindAsync).Produces<DeletionDetails>().Document(Doc(
             "GetDeletion", "Shows the progress of a ledger's deletion", ProblemType.LedgerConflict));
     }
@@ -37,7 +38,8 @@ internal static class DeletionEndpoints
 
     private static Task<IResult> UndeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.UndeleteLedgerAsync);
 
-    private static Task<IResult> PurgeAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.PurgeLedgerAsync, 202);
+    private static Task<IResult> PurgeAsync(string ledger, GatewayCall call) =>
+        AnswerAsync(ledger, call, name => call.PurgeLedgerAsync(name, call.Query.IsForced()), 202);
 
     private static Task<IResult> FindAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.ReadDeletionAsync);
 

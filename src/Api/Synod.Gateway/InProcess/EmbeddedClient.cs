@@ -58,7 +58,10 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         AskAsync(async call => ResponseMapper.Of(await call.UndeleteLedgerAsync(name), keys: null), cancellationToken);
 
     public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.PurgeLedgerAsync(name), keys: null), cancellationToken);
+        PurgeLedgerAsync(name, force: false, cancellationToken);
+
+    public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, bool force, CancellationToken cancellationToken) =>
+        AskAsync(async call => ResponseMapper.Of(await call.PurgeLedgerAsync(name, force), keys: null), cancellationToken);
 
     public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken) =>
         AskAsync(async call => ResponseMapper.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);

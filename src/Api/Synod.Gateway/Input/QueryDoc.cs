@@ -166,6 +166,9 @@ internal sealed record QueryDoc(
 
     public static QueryDoc Deleted { get; } = new("deleted", "true: also the ledgers that were purged.", "false", ["true", "false"]);
 
+    public static QueryDoc Force { get; } = new(
+        "force", "true: also if scheduled transactions are open. They never post.", "false", ["true", "false"]);
+
     public static QueryDoc States { get; } = new(
         "state", "Only ledgers in this state, whatever deleted says. Repeat it for several states.",
         Choices: [.. ListLedgers.AllStates.Select(WireNames.Of)], MaxTimes: ListLedgers.AllStates.Length);

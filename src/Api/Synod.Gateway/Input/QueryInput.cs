@@ -64,6 +64,8 @@ internal sealed class QueryInput
 
     public bool IsWitnessed() => Flag(QueryDoc.Witnessed.Name) ?? false;
 
+    public bool IsForced() => Flag(QueryDoc.Force.Name) ?? false;
+
     /// <summary>Which ledgers are to be listed.</summary>
     public ListLedgers Ledgers()
     {

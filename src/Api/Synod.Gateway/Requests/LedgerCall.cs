@@ -76,8 +76,8 @@ internal abstract partial class LedgerCall
     public Task<DeletionStatus> UndeleteLedgerAsync(LedgerName ledger) =>
         ChangeStateAsync("undelete-ledger", ledger, (ledgers, token) => ledgers.Deletions.UndeleteAsync(ledger, token));
 
-    public Task<DeletionStatus> PurgeLedgerAsync(LedgerName ledger) =>
-        ChangeStateAsync("purge-ledger", ledger, (ledgers, token) => ledgers.Deletions.PurgeAsync(ledger, token));
+    public Task<DeletionStatus> PurgeLedgerAsync(LedgerName ledger, bool force) =>
+        ChangeStateAsync("purge-ledger", ledger, (ledgers, token) => ledgers.Deletions.PurgeAsync(ledger, force, token));
 
     public Task<DeletionStatus> ReadDeletionAsync(LedgerName ledger) =>
         ReadAsync("find-deletion", ledger, (ledgers, token) => ledgers.Deletions.FindAsync(ledger, token));

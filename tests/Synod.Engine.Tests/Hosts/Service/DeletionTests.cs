@@ -41,6 +41,26 @@ public class DeletionTests
         Assert.Equal("2", await server.BalanceAsync("a"));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    public async Task A_purge_waits_for_scheduled_transactions_unless_it_is_forced(int shards, bool force)
+    {
+        await using var machine = new Machine { Options = NoGrace };
+        var server = await machine.StartWithBankAsync(shards);
+        var scheduled = new PendingTerms { PostAt = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1)) };
+        await machine.SubmitAsync(server, [Pay("rent", "world", "a", 1, scheduled), Pay("hold", "world", "a", 1, new PendingTerms(null))]);
+        await server.Deletions.DeleteAsync(Bank, default);
+
+        var refused = await Assert.ThrowsAsync<RefusedException>(() => server.Deletions.PurgeAsync(Bank, default).AsTask());
+        Assert.Contains("scheduled transactions. Open: 1.", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(LedgerState.Sealed, (await server.Deletions.FindAsync(Bank, default)).Deletion.State);
+
+        await machine.Time.AdvanceAsync(force ? Second : TimeSpan.FromMinutes(2));
+        Assert.True((await server.Deletions.PurgeAsync(Bank, force, default)).Deletion.IsDeleted);
+    }
+
     [Fact]
     public async Task Requests_that_do_not_fit_write_nothing()
     {

@@ -47,19 +47,23 @@ public sealed partial class LedgerDeletions
     /// returns when all shards refuse new commands.
     /// </summary>
     public ValueTask<DeletionStatus> DeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        RequestAsync(ledger, LedgerState.Sealed, cancellationToken);
+        RequestAsync(ledger, LedgerState.Sealed, force: false, cancellationToken);
 
     /// <summary>Undoes the first step of a deletion, so that the ledger accepts commands again.</summary>
     /// <exception cref="LedgerNotFoundException">The ledger does not exist, or its purge has begun.</exception>
     public ValueTask<DeletionStatus> UndeleteAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        RequestAsync(ledger, LedgerState.Open, cancellationToken);
+        RequestAsync(ledger, LedgerState.Open, force: false, cancellationToken);
 
     /// <summary>
     /// Permanently deletes a ledger that is already sealed (closed to new commands). It returns once the ledger directory has recorded the
-    /// deletion. The blocks are destroyed in the background.
+    /// deletion. The blocks are destroyed in the background. It is refused while scheduled transactions are open.
     /// </summary>
     public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        RequestAsync(ledger, LedgerState.Ending, cancellationToken);
+        PurgeAsync(ledger, force: false, cancellationToken);
+
+    /// <summary>The same. With <paramref name="force"/>, the open scheduled transactions are dropped.</summary>
+    public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, bool force, CancellationToken cancellationToken) =>
+        RequestAsync(ledger, LedgerState.Ending, force, cancellationToken);
 
     /// <summary>
     /// Applies a deletion step that the ledger directory has committed to all of the ledger's shards. If the step ends their chains, it
@@ -122,7 +126,7 @@ public sealed partial class LedgerDeletions
             _ => throw new LedgerNotFoundException(name.Value),
         };
 
-    private ValueTask<DeletionStatus> RequestAsync(LedgerName name, LedgerState wish, CancellationToken cancellationToken) =>
+    private ValueTask<DeletionStatus> RequestAsync(LedgerName name, LedgerState wish, bool force, CancellationToken cancellationToken) =>
         _ports is null ? throw Shard.OnlyFollows : ServiceAnswer.OfAsync(async () =>
         {
             var listed = await ReadAsync(name, cancellationToken);
@@ -130,7 +134,7 @@ public sealed partial class LedgerDeletions
             try
             {
                 ShardStage? chosen;
-                while ((chosen = await TryChooseAsync(listed, wish, cancellationToken)) is null)
+                while ((chosen = await TryChooseAsync(listed, wish, force, cancellationToken)) is null)
                 {
                     listed = await ReadAsync(name, cancellationToken);
                 }
@@ -156,7 +160,7 @@ public sealed partial class LedgerDeletions
     /// Records the deletion step that leads to the requested state in the ledger directory, unless the ledger has already reached that
     /// state. Returns the resulting step; null if a concurrent step was recorded first.
     /// </summary>
-    private async Task<ShardStage?> TryChooseAsync(LedgerInfo ledger, LedgerState wish, CancellationToken cancellationToken)
+    private async Task<ShardStage?> TryChooseAsync(LedgerInfo ledger, LedgerState wish, bool force, CancellationToken cancellationToken)
     {
         var (name, state, step) = DeletionOf(ledger);
         var next = new ChangeLedgerState(name, wish, step + 1);
@@ -172,7 +176,7 @@ public sealed partial class LedgerDeletions
                 next = next with { By = Authorship.Current, Grace = _ports!.Options.DeletionGrace };
                 break;
             case (LedgerState.Ending, LedgerState.Sealed):
-                await SettleAsync(name, new ShardStage(state, step), cancellationToken);
+                await SettleAsync(name, new ShardStage(state, step), force, cancellationToken);
                 break;
             default:
                 return new ShardStage(state, step);
@@ -184,17 +188,34 @@ public sealed partial class LedgerDeletions
     // Prepares the irreversible step of a deletion. It checks that every shard responds and refuses new commands. It finishes the shards'
     // parts of cross-shard transactions that are already decided, so that those parts precede the last blocks. It also copies the ledger's
     // list of read replicas to the next ledger, if needed.
-    private async Task SettleAsync(LedgerName name, ShardStage seal, CancellationToken cancellationToken)
+    private async Task SettleAsync(LedgerName name, ShardStage seal, bool force, CancellationToken cancellationToken)
     {
         try
         {
             var ledger = await ApplyToShardsAsync(name, seal, cancellationToken);
+            if (!force)
+            {
+                await RequireNothingScheduledAsync(ledger, cancellationToken);
+            }
+
             await Task.WhenAll(ledger.Shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
             await _service.PassOnNotesAsync(ledger.Info, cancellationToken);
         }
         catch (Exception e) when (IsTombstone(e))
         {
             // Another caller has already deleted the ledger. The next write to the directory will detect that.
+        }
+    }
+
+    // The shards are sealed, so no transaction is scheduled after this check.
+    private static async Task RequireNothingScheduledAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    {
+        var counts = await Task.WhenAll(ledger.Shards.Select(shard => shard.AskAsync(new CountScheduled(), cancellationToken).AsTask()));
+        if (counts.Sum() is > 0 and var open)
+        {
+            throw Conflict(
+                $"A purge of the ledger '{ledger.Info.Name}' would drop its scheduled transactions. Open: {open}. Wait until they have "
+                + "posted, or undelete the ledger and void them. To drop them, purge with force=true (--force in the CLI).");
         }
     }
 
