@@ -20,6 +20,8 @@ internal sealed class MendCommand
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR", "The data directory to repair. Its server or read replica may be running.", Parsed.Path);
 
+    private readonly Option<string> _key = Parsed.Option("--key", "FILE", "With --data: the server's --key, if it has one.", Parsed.Path);
+
     private readonly Option<string> _from = Parsed.Option(
         "--from", "PLACE|URL", "For damaged blocks: a backup's folder or bucket, or the URL of a read replica or of its source.",
         ObjectStoreOptions.Parse);
@@ -35,8 +37,8 @@ internal sealed class MendCommand
     public Command Build(CommonOptions options) => new Command(
         "mend", "Repair a store's blocks from a backup or a read replica, and a data directory's alarms. Servers may keep running.")
     {
-        _data, _tables.Stores, _tables.ServiceId, _ledger, _nothingLost, _from, _places.S3Endpoint, _places.Addressing, _places.Blobs,
-        options.ApiKey, options.Timeout,
+        _data, _key, _tables.Stores, _tables.ServiceId, _ledger, _nothingLost, _from, _places.S3Endpoint, _places.Addressing,
+        _places.Blobs, options.ApiKey, options.Timeout,
     }.Does(options, RunAsync);
 
     private async Task RunAsync(CommandSession session)
@@ -76,7 +78,12 @@ internal sealed class MendCommand
     {
         // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
         await using var reader = SqliteStoreReader.Open(path);
-        await using var store = SqliteStoreDirectory.OpenAnyOrCreate(path, null, null, session.Host.Clock);
+        if (!session.Has(_key) && !File.Exists(new StoreInDirectory(path).SigningKeyPath))
+        {
+            throw CliException.Usage($"'{path}' has no signing key. Name the server's with --key.");
+        }
+
+        await using var store = SqliteStoreDirectory.OpenAnyOrCreate(path, null, null, session.Host.Clock, session.Get(_key));
         FormatOptions.NoteRaise(session, reader.Format);
         var tables = SqliteSlotStore.MendAlarms([.. store.Acceptors.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>()]);
         var report = await MendVotesAsync(session, source, store.Sets, reader.Keys, reader.Index, checkpoints: null);

@@ -46,6 +46,15 @@ public sealed class RestoredKeyTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_directory_without_a_key_is_repaired_with_the_servers_key()
+    {
+        File.Move(Original, Outside);
+
+        Assert.Contains("Name the server's with --key", (await CliRun.Of($"mend --data {_scratch.Data}")).Error, StringComparison.Ordinal);
+        await RunAsync("", $"mend --data {_scratch.Data} --key {Outside}");
+    }
+
+    [Fact]
     public async Task A_first_start_without_a_key_copies_the_one_that_the_restore_named()
     {
         await RunAsync("", $"{Replace} --key {Original}");
