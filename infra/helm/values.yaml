@@ -50,7 +50,7 @@ networkPolicy:
   # False if you write the policies for these pods yourself.
   enabled: true
   # Who may reach the HTTP API and the port for Orleans clients, as the `from` of a NetworkPolicy. If it is empty, the pods of this
-  # namespace may. The HTTP API of a NodePort or a LoadBalancer is then open to all.
+  # namespace may. The HTTP API of a NodePort or a LoadBalancer is then open to all. Otherwise list their callers as ipBlocks.
   clients: []
 
 clusterDomain: cluster.local
@@ -79,7 +79,7 @@ podLabels: {}
 # Leave it empty if your platform gives all pods of a namespace one level.
 seLinuxLevel: s0:c165,c654
 
-# The one revision of the release that may be applied while a pod is not ready. A refused upgrade names the number.
+# The one revision of the release that may be applied while a pod of an existing store is not ready. A refused upgrade names the number.
 forceRevision: 0
 
 # A CronJob backs up the ledgers and the API keys, but not the signing key. Set one of `bucket`, `claim` and `none`.

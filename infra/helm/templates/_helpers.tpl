@@ -16,8 +16,9 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: machine
 {{- end }}
 
+{{/* Takes a map, and quotes its values. */}}
 {{- define "synod.podLabels" -}}
-{{- range $name, $value := .Values.podLabels }}
+{{- range $name, $value := . }}
 {{ quote $name }}: {{ quote $value }}
 {{- end }}
 {{- end }}
@@ -35,6 +36,21 @@ app.kubernetes.io/component: machine
 {{/* Not empty if the pods are silos, which have ports for each other and for Orleans clients. A single server has neither. */}}
 {{- define "synod.hasSilos" -}}
 {{- if or (include "synod.postgres" .) (gt (int .Values.machines) 1) }}true{{ end -}}
+{{- end }}
+
+{{/*
+Not empty if the release has a store, or must not create one. Volumes without a StatefulSet are those of a full stop, unless the last
+revision was still waiting for its first start.
+*/}}
+{{- define "synod.hasStore" -}}
+{{- $name := include "synod.name" . -}}
+{{- $marker := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-store" $name) -}}
+{{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $volume := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) -}}
+{{- $service := lookup "v1" "Service" .Release.Namespace (printf "%s-machines" $name) -}}
+{{- $wasFirstStart := dig "metadata" "annotations" "synod/first-start" "" $service -}}
+{{- $isFullStop := and .Release.IsUpgrade $volume (not $pods) (not $wasFirstStart) -}}
+{{- if or $marker .Values.mustExist .Values.restore.folder $isFullStop (dig "status" "readyReplicas" 0 $pods) }}true{{ end -}}
 {{- end }}
 
 {{/* The scheme of the HTTP API, which is also the name of its port. */}}

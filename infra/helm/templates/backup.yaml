@@ -33,7 +33,11 @@ spec:
         metadata:
           labels: {{- include "synod.labels" . | nindent 12 }}
             app.kubernetes.io/component: backup
-            {{- include "synod.podLabels" . | indent 12 }}
+            {{- include "synod.podLabels" .Values.podLabels | indent 12 }}
+          {{- /* In a service mesh, this pod needs its sidecar to reach the others. Only a native one ends with the job. */}}
+          annotations:
+            sidecar.istio.io/nativeSidecar: 'true'
+            config.alpha.linkerd.io/proxy-enable-native-sidecar: 'true'
         spec:
           {{- include "synod.pod" . | nindent 10 }}
             - name: data

@@ -4,10 +4,7 @@ container that starts gets --must-exist, without a rollout. It is a hook, so an 
 */}}
 {{- $name := include "synod.name" . }}
 {{- if not (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-store" $name)) }}
-{{- $pods := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- $volume := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) }}
-{{- $isFullStop := and .Release.IsUpgrade $volume (not $pods) }}
-{{- $hasStore := or .Values.mustExist .Values.restore.folder $isFullStop (dig "status" "readyReplicas" 0 $pods) }}
+{{- $hasStore := include "synod.hasStore" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -51,7 +48,11 @@ spec:
   template:
     metadata:
       labels: {{- include "synod.labels" . | nindent 8 }}
-        {{- include "synod.podLabels" . | indent 8 }}
+        {{- /* This pod needs only DNS, and the sidecar of a service mesh could keep it from ending. */}}
+        {{- $labels := merge (dict "sidecar.istio.io/inject" "false") (.Values.podLabels | default dict) }}
+        {{- include "synod.podLabels" $labels | indent 8 }}
+      annotations:
+        linkerd.io/inject: disabled
     spec:
       restartPolicy: OnFailure
       automountServiceAccountToken: false

@@ -20,7 +20,8 @@
 {{- end }}
 {{- /* The controller stops the last pod for an update even while another one is down, and no disruption budget applies. */}}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}
-{{- if and (not $postgres) (gt $pods 1) (lt $ready $pods) (ne (int $.Values.forceRevision) $.Release.Revision) }}
+{{- $hasQuorumToLose := and (not $postgres) (gt $pods 1) (include "synod.hasStore" $) }}
+{{- if and $hasQuorumToLose (lt $ready $pods) (ne (int $.Values.forceRevision) $.Release.Revision) }}
 {{- $risk := printf "Only %d of %v pods are ready, so an update could cost the quorum." $ready $.Values.machines }}
 {{- fail (printf "%s If this upgrade is the repair, add --set forceRevision=%d." $risk $.Release.Revision) }}
 {{- end }}
@@ -44,7 +45,7 @@ spec:
   template:
     metadata:
       labels: {{- include "synod.machineLabels" . | nindent 8 }}
-        {{- include "synod.podLabels" . | indent 8 }}
+        {{- include "synod.podLabels" .Values.podLabels | indent 8 }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "synod.pod" . | nindent 6 }}

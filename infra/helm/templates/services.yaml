@@ -9,6 +9,21 @@ metadata:
   labels: {{- include "synod.labels" . | nindent 4 }}
 spec:
   type: {{ .Values.service.type }}
+  {{- $policy := .Values.networkPolicy | default dict }}
+  {{- if and (dig "enabled" true $policy) $policy.clients (ne .Values.service.type "ClusterIP") }}
+  # Otherwise the network policy would see the address of a node instead of the caller's.
+  externalTrafficPolicy: Local
+  {{- $ranges := list }}
+  {{- range $client := $policy.clients }}
+  {{- with $client.ipBlock }}
+  {{- $ranges = append $ranges .cidr }}
+  {{- end }}
+  {{- end }}
+  {{- if and $ranges (eq .Values.service.type "LoadBalancer") }}
+  # A balancer that is a proxy hides the caller's address, so it must check the address itself.
+  loadBalancerSourceRanges: {{ toJson $ranges }}
+  {{- end }}
+  {{- end }}
   selector: {{- include "synod.machineLabels" . | nindent 4 }}
   ports:
     - { name: {{ $scheme }}, port: {{ .Values.service.port }}, targetPort: {{ $scheme }} }
@@ -18,6 +33,10 @@ kind: Service
 metadata:
   name: {{ include "synod.name" . }}-machines
   labels: {{- include "synod.labels" . | nindent 4 }}
+  {{- if not (include "synod.hasStore" .) }}
+  annotations:
+    synod/first-start: 'true'
+  {{- end }}
 spec:
   clusterIP: None
   # Machines get ready only after they have found each other by these names.

@@ -55,6 +55,7 @@ public sealed class ChartTests : IDisposable
 
         // No controller runs here that could finish the job of the first start.
         await RunAsync($"helm install synod \"$CHART\" -n books --no-hooks --set {Bare}");
+        await AssertFailedFirstStartIsRepairedAsync();
         await AssertUpgradesNeedAllPodsAsync();
         var (_, _, refusal) = await Tool.TryAsync(Line($"helm upgrade synod \"$CHART\" -n books --set {Bare},machines=1"));
         Assert.Contains("fixed at the first install", refusal, StringComparison.Ordinal);
@@ -290,19 +291,56 @@ public sealed class ChartTests : IDisposable
         Assert.Contains(named, error, StringComparison.Ordinal);
     }
 
+    private async Task AssertFailedFirstStartIsRepairedAsync()
+    {
+        _scratch.Write("claim.yaml", """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: data-wrong-0}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+            """);
+        await RunAsync($"helm install wrong \"$CHART\" -n books --no-hooks --set {Bare}; kubectl create -n books -f claim.yaml");
+        var first = await ReadAsync("statefulset/wrong", "metadata.uid");
+
+        await UpgradeUntilItWaitsAsync("right");
+        Assert.NotEqual(first, await ReadAsync("statefulset/wrong", "metadata.uid"));
+
+        // With the volumes left, this looks like a full stop.
+        await RunAsync("kubectl delete statefulset wrong -n books");
+        await UpgradeUntilItWaitsAsync("other");
+
+        async Task UpgradeUntilItWaitsAsync(string tag)
+        {
+            await using var helm = ServerProcess.Start(
+                Line($"exec helm upgrade wrong \"$CHART\" -n books --reuse-values --set image.tag={tag}"));
+            await Eventually.TrueAsync(async () => helm.HasEnded || await ReadAsync("job/wrong-first-start", "kind") == "Job");
+            Assert.False(helm.HasEnded, helm.Output);
+            Assert.Equal("synod:" + tag, await ReadAsync("statefulset/wrong", "spec.template.spec.containers[0].image"));
+            Assert.Equal("", await ReadAsync("configmap/wrong-store", "kind"));
+
+            // Helm then records the revision as failed.
+            await helm.StopAsync();
+            await RunAsync("kubectl delete job wrong-first-start -n books");
+        }
+    }
+
     private async Task AssertUpgradesNeedAllPodsAsync()
     {
         const string Upgrade = "helm upgrade synod \"$CHART\" -n books --reuse-values --set image.tag=next";
-        var (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
-        Assert.Matches("Only 0 of 3 pods.*forceRevision=2", refusal);
-        await RunAsync(Upgrade + ",forceRevision=2 --no-hooks");
-
+        var first = await ReadAsync("statefulset/synod", "metadata.uid");
         await SetReadyAsync(2);
-        (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
-        Assert.Matches("Only 2 of 3 pods.*forceRevision=3", refusal);
+        var (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
+        Assert.Matches("Only 2 of 3 pods.*forceRevision=2", refusal);
 
         await SetReadyAsync(3);
         await RunAsync(Upgrade + "; kubectl get configmap synod-store -n books");
+        Assert.Equal(first, await ReadAsync("statefulset/synod", "metadata.uid"));
+
+        await SetReadyAsync(0);
+        (_, _, refusal) = await Tool.TryAsync(Line(Upgrade));
+        Assert.Matches("Only 0 of 3 pods.*forceRevision=3", refusal);
+        await RunAsync(Upgrade + ",forceRevision=3");
+        Assert.NotEqual(first, await ReadAsync("statefulset/synod", "metadata.uid"));
 
         // The chart of 1.10 names no protocol. No controller runs here that could finish a deletion in the foreground.
         await RunAsync("kubectl annotate statefulset synod -n books synod/protocol-");
@@ -316,6 +354,10 @@ public sealed class ChartTests : IDisposable
         Task SetReadyAsync(int pods) => RunAsync(
             $"kubectl patch statefulset synod -n books --subresource status -p 'status: {{replicas: 3, readyReplicas: {pods}}}'");
     }
+
+    // Empty if the object does not exist.
+    private async Task<string> ReadAsync(string name, string field) =>
+        (await RunAsync($"kubectl get {name} -n books --ignore-not-found -o 'jsonpath={{.{field}}}'")).Trim();
 
     private Task<string> RunAsync(string line) => Tool.RunAsync(Line(line));
 
