@@ -390,7 +390,7 @@ type ItemResult struct {
 	// In a preview: the effects that it would have on grants.
 	GrantChanges []GrantChange `json:"grantChanges,omitzero"`
 
-	// In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them.
+	// In a preview: the amounts that would return to expired grants and lapse at once. The balances are those after that.
 	Lapses []Lapse `json:"lapses,omitzero"`
 }
 

@@ -380,7 +380,7 @@ export interface ItemResult {
   balances?: AccountBalance[] | null;
   /** In a preview: the effects that it would have on grants. */
   grantChanges?: GrantChange[] | null;
-  /** In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them. */
+  /** In a preview: the amounts that would return to expired grants and lapse at once. The balances are those after that. */
   lapses?: Lapse[] | null;
 }
 

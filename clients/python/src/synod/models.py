@@ -457,7 +457,7 @@ class ItemResult:
     grant_changes: list[GrantChange] | None = None
     """In a preview: the effects that it would have on grants."""
     lapses: list[Lapse] | None = None
-    """In a preview: the amounts that would return to expired grants and lapse at once. The balances still include them."""
+    """In a preview: the amounts that would return to expired grants and lapse at once. The balances are those after that."""
 
 
 @dataclass(kw_only=True, slots=True)
