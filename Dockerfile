@@ -20,7 +20,7 @@ RUN chmod 644 entrypoint.sh THIRD-PARTY-NOTICES.txt \
 ENV ASPNETCORE_HTTP_PORTS= \
     SYNOD_URLS=http://0.0.0.0:8080 \
     SYNOD_SERVER=http://127.0.0.1:8080
-VOLUME /app/data
+# There is no VOLUME: the next container would not get an anonymous one. Synod creates no store unless one is mounted at /app/data.
 EXPOSE 8080 5081 11111 30000
 USER $APP_UID
 HEALTHCHECK --interval=10s --timeout=8s --start-period=10m CMD ["synod", "health"]

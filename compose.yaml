@@ -29,7 +29,8 @@ services:
     profiles: ['', server]
     command: [serve, --open]
     ports: ['127.0.0.1:5080:8080']
-    volumes: ['server:/app/data']
+    # The home remembers the store, so that a lost data volume does not look like a first start.
+    volumes: ['server:/app/data', 'server-home:/home/app']
 
   signing-key:
     build: .
@@ -57,6 +58,7 @@ services:
 
 volumes:
   server:
+  server-home:
   keys:
   machine-1:
   machine-2:

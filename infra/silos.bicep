@@ -232,6 +232,8 @@ resource silo 'Microsoft.App/containerApps@2025-01-01' = {
             { name: 'SYNOD_SLEEP_AFTER', value: sleepAfter }
             { name: 'SYNOD_MAX_FORMAT', value: maxFormat }
             { name: 'SYNOD_STATE_LIMIT_MIB', value: stateLimitMib }
+            // A replica has no lasting disk to remember its store. After the first start, SYNOD_MUST_EXIST overrides this.
+            { name: 'SYNOD_CREATE', value: 'true' }
             { name: 'SYNOD_MUST_EXIST', value: mustExist }
             { name: 'SYNOD_LOG', value: 'text' }
             ...checkedVariables

@@ -69,6 +69,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
         var host = new ReplicaHost(directory, options, access, trusted, own, logs);
         try
         {
+            directory.Watch(cosigns: options.Cosign is not null, options.AcceptCopy);
             await host._lock.OpenAsync();
             await directory.NoteFirstStartAsync();
             await directory.KeepSourcesAsync(host._sources.Select(source => source.Name));

@@ -56,19 +56,27 @@ public sealed class ServerCommand
     private readonly Option<bool> _keepDeleted = Make.Flag(
         "--keep-deleted", "With --follow: keep and serve the copies of ledgers that the source purges, also after later starts.");
 
+    private readonly Option<string?> _acceptCopy = Make.Text(
+        "--accept-copy", "CODE",
+        "Start on a copied or set-back data directory, with the code that its refusal names. A server then begins a new timeline.");
+
     /// <summary>The options, in the order of the help text.</summary>
     public IReadOnlyList<Option> Options =>
     [
-        _data, _urls, _acceptors, _origin, _stores, _key, _serviceId, _memberPort, _follow, _trust, _cosign, _keepDeleted, .. _service.All,
+        _data, _urls, _acceptors, _origin, _stores, _key, _serviceId, _memberPort, _follow, _trust, _cosign, _keepDeleted, _acceptCopy,
+        .. _service.All,
     ];
 
     /// <summary>Reads the options from a parsed command line.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="environment">Reads an environment variable; null for those of this process.</param>
-    /// <exception cref="ServerStartException">The address or the key of a service to follow is malformed.</exception>
+    /// <exception cref="ServerStartException">
+    /// The address or the key of a service to follow is malformed, or a variable is set that only a silo reads.
+    /// </exception>
     public ServerOptions Read(ParseResult parsed, Func<string, string?>? environment = null)
     {
         environment ??= Environment.GetEnvironmentVariable;
+        RefuseUnreadVariables(parsed, environment);
         var own = new ServerOptions(parsed.GetValue(_data), parsed.GetValue(_urls)!)
         {
             Acceptors = parsed.GetValue(_acceptors),
@@ -81,6 +89,7 @@ public sealed class ServerCommand
             Trust = parsed.GetValue(_trust),
             Cosign = parsed.GetValue(_cosign),
             KeepsDeleted = parsed.GetValue(_keepDeleted),
+            AcceptCopy = parsed.GetValue(_acceptCopy),
         };
         return ReadService(parsed, own);
     }
@@ -137,4 +146,23 @@ public sealed class ServerCommand
     // A value that the operator set wins.
     private static void SetUnlessSet(string variable, string value) =>
         Environment.SetEnvironmentVariable(variable, Environment.GetEnvironmentVariable(variable) ?? value);
+
+    // Ignoring SYNOD_STORE would put the books on this disk, and reading it would move an existing server to other books.
+    private void RefuseUnreadVariables(ParseResult parsed, Func<string, string?> environment)
+    {
+        var unread = (
+            from option in Options.Except(_service.AlwaysFromVariables)
+            where !option.Hidden && parsed.GetResult(option) is not { Implicit: false }
+            let variable = OptionMaker.VariableOf(option.Name)
+            where environment(variable) is not (null or "" or "false")
+            select (Variable: variable, Option: option.Name)).ToArray();
+        if (unread.Length > 0)
+        {
+            var variables = string.Join(", ", unread.Select(one => one.Variable));
+            var options = string.Join(", ", unread.Select(one => one.Option));
+            throw new ServerStartException(
+                $"The environment has {variables}, which only 'synod silo' reads. "
+                + $"Pass {options} on the command line, or unset {variables}.");
+        }
+    }
 }

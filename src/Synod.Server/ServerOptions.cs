@@ -51,6 +51,7 @@ public sealed record ServerOptions(string? Data, string Urls) : ServiceOptions
         { Trust: not null } => "--trust needs --follow.",
         { Cosign: not null } => "--cosign needs --follow.",
         { KeepsDeleted: true } => "--keep-deleted needs --follow.",
+        { Stores: not [], AcceptCopy: not null } => "--accept-copy cannot be combined with --store: it is for a data directory.",
         { Stores: [], ServiceId: not null } => "--service-id needs --store.",
         { Stores: not [], Key: null } => "--store needs --key FILE, the signing key. For a new store, the file is created.",
         _ => null,

@@ -189,7 +189,8 @@ public sealed class SynodServer : IAsyncDisposable
     {
         if (_backend is null)
         {
-            return DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key, options.MustExist, options.MaxFormat);
+            var rules = DirectoryRules.Of(options) with { HasFirstKey = options.FirstKey is not null };
+            return DirectoryStore.Open(options.Data, options.Acceptors, options.Origin, options.Key, options.MaxFormat, rules);
         }
 
         try
@@ -198,7 +199,7 @@ public sealed class SynodServer : IAsyncDisposable
                 _backend, options.Stores, options.Acceptors, options.Origin, options.ServiceId, options.Key!,
                 id => options.Data ?? IndexDirectory.Scratch(id), ownsIndex: false,
                 new IndexSettings(options.IndexBlobs, options.IndexCacheMib), options.MaxFormat,
-                new CreationRules(options.Data, options.MustExist), cancellationToken);
+                new CreationRules(options.Data, options.MustExist, options.Create), cancellationToken);
         }
         catch (Exception e) when (e is TableStoreException or StoreDirectoryException)
         {

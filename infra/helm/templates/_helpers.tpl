@@ -140,6 +140,9 @@ securityContext:
 {{- define "synod.container" -}}
 {{ include "synod.image" . }}
 env:
+  # A pod cannot remember its store outside its volume. After the first start, SYNOD_MUST_EXIST overrides this.
+  - name: SYNOD_CREATE
+    value: 'true'
   # From first-start.yaml.
   - name: SYNOD_MUST_EXIST
     valueFrom: { configMapKeyRef: { name: {{ include "synod.name" . }}-store, key: mustExist, optional: true } }

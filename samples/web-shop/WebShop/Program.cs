@@ -11,7 +11,7 @@ if (builder.Configuration.GetConnectionString("ledger") is { } address)
 }
 else
 {
-    builder.Services.AddSynodLedger("./data");
+    builder.Services.AddSynodLedger();
 }
 
 builder.Services.DeclareSynodLedger(Books.Ledger);

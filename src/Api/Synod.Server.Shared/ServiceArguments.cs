@@ -76,7 +76,10 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     // A single server reads this variable too, so that an orchestrator can set it without changing the command line.
     private readonly Option<bool> _mustExist = new OptionMaker(Environment.GetEnvironmentVariable).Flag(
-        "--must-exist", "Refuse to create a store. Set it after the first start if the signing key's folder is read-only or temporary.");
+        "--must-exist", "Refuse to create a store, even with --create. Set it after the first start if the process cannot remember it.");
+
+    private readonly Option<bool> _create = new OptionMaker(Environment.GetEnvironmentVariable).Flag(
+        "--create", "Create a store although the process has no lasting folder to remember it. Pass it only at the first start.");
 
     private readonly Option<int?> _indexCacheMib = make.Number(
         "--index-cache-mib",
@@ -125,8 +128,12 @@ internal sealed class ServiceArguments(OptionMaker make)
     [
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _open, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
-        _storeFailover, _mustExist, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _stateLimitMib, _strict, _log,
+        _storeFailover, _mustExist, _create, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _stateLimitMib,
+        _strict, _log,
     ];
+
+    /// <summary>The options whose environment variables every process reads.</summary>
+    public IReadOnlyList<Option> AlwaysFromVariables => [_firstKey, _mustExist, _create];
 
     /// <summary>Adds their values to other options.</summary>
     public T Read<T>(ParseResult parsed, T others)
@@ -152,6 +159,7 @@ internal sealed class ServiceArguments(OptionMaker make)
             IndexCacheMib = parsed.GetValue(_indexCacheMib),
             LosslessFailover = parsed.GetValue(_storeFailover) is { } failover ? failover == Failover.Lossless : null,
             MustExist = parsed.GetValue(_mustExist),
+            Create = parsed.GetValue(_create),
             WarnAt = new WarningThresholds
             {
                 DiskFreePercent = parsed.GetValue(_warnDiskFree) ?? others.WarnAt.DiskFreePercent,

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Synod.Hosting;
@@ -9,6 +10,7 @@ namespace Synod.Embedded;
 internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDisposable
 {
     private readonly SynodLedgerOptions _options;
+    private readonly DirectoryRules _rules;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _logs;
     private readonly LedgerDeclarations _declarations;
@@ -19,9 +21,13 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
     private readonly Lazy<Task> _opening;
     private bool _isDisposed;
 
-    public LedgerHost(IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs, LedgerDeclarations declarations)
+    /// <param name="environment">Null in a program without a host.</param>
+    public LedgerHost(
+        IOptions<SynodLedgerOptions> options, TimeProvider time, ILoggerFactory logs, LedgerDeclarations declarations,
+        IHostEnvironment? environment = null)
     {
         _options = options.Value;
+        _rules = DirectoryRules.Of(_options) with { IsDevelopment = environment?.IsDevelopment() };
         _time = LedgerClock.Over(time);
         _logs = logs;
         _declarations = declarations;
@@ -98,8 +104,7 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
 
     private OpenLedgers OpenStore()
     {
-        var store = DirectoryStore.Open(
-            _options.Data, _options.Acceptors, _options.Origin, mustExist: _options.MustExist, maxFormat: _options.MaxFormat);
+        var store = DirectoryStore.Open(_options.Data, _options.Acceptors, _options.Origin, key: null, _options.MaxFormat, _rules);
         if (store.IsNew)
         {
             LogCreated(_logs.CreateLogger<LedgerHost>(), store.Place);

@@ -9,7 +9,7 @@ public sealed record SynodLedgerOptions : SynodOptions
     /// <summary>The section of the configuration that has them.</summary>
     public const string Section = "Synod";
 
-    /// <summary>The directory that holds the ledgers; made if it is missing.</summary>
+    /// <summary>The directory of the ledgers; made if it is missing. Outside Development, a new one needs an absolute path.</summary>
     public string Data { get; init; } = "./data";
 
     /// <summary>Has no effect: ambiguous requests are always refused.</summary>

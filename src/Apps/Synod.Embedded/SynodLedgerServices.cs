@@ -35,7 +35,7 @@ public static class SynodLedgerServices
     /// is refused, and so is a <c>Data</c> that names another directory.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="data">The directory that holds the ledgers; made if it is missing.</param>
+    /// <param name="data">The directory of the ledgers; made if it is missing. Outside Development, it must then be absolute.</param>
     /// <exception cref="ArgumentException">The directory has no name.</exception>
     public static IServiceCollection AddSynodLedger(this IServiceCollection services, string data = "./data")
     {

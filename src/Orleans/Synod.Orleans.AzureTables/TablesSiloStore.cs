@@ -66,7 +66,7 @@ public sealed class TablesSiloStore : SiloStore
                 backend, location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
                 id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
                 new IndexSettings(location.IndexBlobs, location.IndexCacheMib), options.MaxFormat,
-                new CreationRules(options.Data, options.MustExist), cancellationToken));
+                new CreationRules(options.Data, options.MustExist, options.Create), cancellationToken));
         }
         catch (TableStoreException error)
         {

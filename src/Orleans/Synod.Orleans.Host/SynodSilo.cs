@@ -118,6 +118,7 @@ internal sealed class SynodSilo : IAsyncDisposable
         {
             Origin = options.Origin,
             MustExist = options.MustExist,
+            Create = options.Create,
             MaxFormat = options.MaxFormat,
             Connect = KeyVaultKeys.Connect,
             FailoverAfter = options.FailoverAfter,

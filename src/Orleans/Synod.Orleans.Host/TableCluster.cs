@@ -26,6 +26,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
             Origin = options.Origin,
             MaxFormat = options.MaxFormat,
             MustExist = options.MustExist,
+            Create = options.Create,
             OnWait = onWait,
         };
         if (options.Stores.Any(PostgresUrl.IsOne))

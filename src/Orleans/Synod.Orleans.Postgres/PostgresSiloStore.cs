@@ -30,7 +30,7 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
                 backend, location.Connections, options.Acceptors, options.Origin, location.ServiceId, location.SigningKey,
                 id => options.Data ?? IndexDirectory.Scratch(id, $"-{siloPort}"), location.OwnsIndex,
                 new IndexSettings(location.IndexBlobs, location.IndexCacheMib), options.MaxFormat,
-                new CreationRules(options.Data, options.MustExist), cancellationToken);
+                new CreationRules(options.Data, options.MustExist, options.Create), cancellationToken);
             return new PostgresSiloStore(store, backend);
         }
         catch

@@ -9,8 +9,10 @@ namespace Synod.Orleans;
 internal sealed partial class HostedStore : IAsyncDisposable
 {
     public HostedStore(
-        IOptions<SynodSiloOptions> options, ILocalSiloDetails silo, IHostApplicationLifetime host, ILogger<HostedStore> log)
+        IOptions<SynodSiloOptions> options, ILocalSiloDetails silo, IHostApplicationLifetime host, IHostEnvironment environment,
+        ILogger<HostedStore> log)
     {
+        options.Value.IsDevelopment = environment.IsDevelopment();
         options.Value.OnWait = warning => LogWaiting(log, warning);
 
         // Blocks: Orleans builds the silo's manifest, which names the store, in a constructor that runs before any hosted service.

@@ -10,9 +10,9 @@ public sealed record SynodSiloOptions : SynodOptions
     private SiloStoreOpener? _open;
 
     /// <summary>
-    /// The directory of the store, made if it is missing; null for <c>./data</c>. If the votes are elsewhere, it is this silo's own. It
-    /// holds the index, and the files by which the silo notices an emptied or restored store. Keep it across restarts. Without it, the
-    /// index is temporary, and those files are beside the signing key.
+    /// The directory of the store, made if it is missing; null for <c>./data</c>. Outside Development, a new store needs an absolute path.
+    /// If the votes are elsewhere, it is this silo's own. It holds the index, and the files by which the silo notices an emptied or
+    /// restored store. Keep it across restarts. Without it, the index is temporary, and those files are beside the signing key.
     /// </summary>
     public string? Data { get; set; }
 
@@ -34,6 +34,9 @@ public sealed record SynodSiloOptions : SynodOptions
     /// <summary>The ledger's clock in a test cluster; null for the silo's <see cref="TimeProvider"/>.</summary>
     internal TimeProvider? Clock { get; set; }
 
+    /// <summary>True if the silo's host is in Development.</summary>
+    internal bool IsDevelopment { get; set; }
+
     /// <summary>Logs why the opening of the store waits.</summary>
     internal Action<string>? OnWait { get; set; }
 
@@ -45,6 +48,7 @@ public sealed record SynodSiloOptions : SynodOptions
     public void ReportWait(string why) => OnWait?.Invoke(why);
 
     internal async Task<SiloStore> OpenAsync(int siloPort, CancellationToken cancellationToken) => _open is null
-        ? new SiloStore(await DirectoryStore.OpenForSiloAsync(Data, Acceptors, Origin, MustExist, MaxFormat))
+        ? new SiloStore(await DirectoryStore.OpenForSiloAsync(
+            Data, Acceptors, Origin, MaxFormat, DirectoryRules.Of(this) with { IsDevelopment = IsDevelopment }))
         : await _open(this, siloPort, cancellationToken);
 }

@@ -20,6 +20,8 @@ public static class StoreOptions
     private const string MustExistRule = "--must-exist (MustExist in .NET) forbids creating one";
     private const string SuccessorRule = "A new store would forget its revoked keys, and could sign a second history";
 
+    private const string LastingRule = "Synod creates none there";
+
     // An origin is `<prefix>/<ledger>/<shard>` and has at most 255 bytes in an entry (docs/reference/formats.md, "Entry").
     private const int MaxOriginLength = 255 - 1 - 63 - 1 - 3;
 
@@ -56,16 +58,40 @@ public static class StoreOptions
 
     /// <summary>The refusal to create a store in the place of one that is remembered.</summary>
     /// <param name="place">Where the store would be.</param>
-    /// <param name="memory">The file or folder that remembers the earlier store.</param>
-    /// <param name="evidence">What it says, as the end of a sentence about it.</param>
-    public static string Lost(string place, string memory, string evidence) =>
-        $"There is no store in '{place}', but '{memory}' {evidence}. {SuccessorRule}. "
-        + "Mount the volume, or correct the location. If the store is lost, run 'synod restore --replace --after-loss' with its backup. "
-        + $"If you need none of its books and receipts, delete '{memory}' to begin anew.";
+    /// <param name="earlier">All memories of an earlier store.</param>
+    /// <param name="otherBooks">How to get a second store beside that one, as the end of a sentence.</param>
+    public static string Lost(string place, IReadOnlyList<RememberedStore> earlier, string otherBooks) =>
+        $"There is no store in '{place}', but {string.Join(", and ", earlier)}. {SuccessorRule}. For other books, {otherBooks}. "
+        + "Mount the volume, or correct the location, to get the same books. "
+        + "If the store is lost, run 'synod restore --replace --after-loss' with its backup. If it is gone, and you need none of its "
+        + $"books and receipts, delete {string.Join(" and ", earlier.Select(one => $"'{one.Memory}'"))} to begin anew.";
 
-    /// <summary>True if a start has failed with <see cref="Missing"/> or <see cref="Lost"/>, whatever the exception's type.</summary>
+    /// <summary>The refusal to create a deployed application's store at a relative path.</summary>
+    public static string Relative(string path) =>
+        $"There is no store in '{Path.GetFullPath(path)}'. Outside Development, {LastingRule}, because '{path}' is a relative path, "
+        + "and the next release or another working directory would begin with empty books. "
+        + "Set the option Data to the absolute path of a directory that outlasts deployments. "
+        + "AddSynodLedger() without an argument reads it from Synod:Data. On a developer's machine, set DOTNET_ENVIRONMENT=Development.";
+
+    /// <summary>The refusal to create a store that would be lost with its container; null if the directory lasts or is temporary.</summary>
+    /// <param name="directory">Its full path.</param>
+    public static string? FindMissingVolume(string directory) => Volumes.IsLostWithContainer(directory) && !Volumes.IsTemporary(directory)
+        ? $"There is no store in '{directory}'. {LastingRule}, because it is on no volume, and would be lost with this container. "
+            + $"Mount a volume at '{directory}'. For books that you will throw away, name a data directory in '{Path.GetTempPath()}'."
+        : null;
+
+    /// <summary>The refusal to create a store whose loss no later start would notice.</summary>
+    /// <param name="place">Where the store would be.</param>
+    /// <param name="memory">The folder that cannot remember it; null if there is none.</param>
+    public static string Unremembered(string place, string? memory) =>
+        $"There is no store in '{place}'. {LastingRule}, because it cannot tell a first start from a lost store: "
+        + (memory is null ? "the user has no state folder for its memory. " : $"its memory '{memory}' is read-only or does not last. ")
+        + "Mount the volume if the store exists. For a first start, pass --create once (Create in .NET), "
+        + "or set XDG_STATE_HOME to a lasting, writable folder outside the store.";
+
+    /// <summary>True if a start has failed because it may not create a store, whatever the exception's type.</summary>
     public static bool IsMissing(Exception refusal) =>
-        new[] { MustExistRule, SuccessorRule }.Any(rule => refusal.Message.Contains(rule, StringComparison.Ordinal));
+        new[] { MustExistRule, SuccessorRule, LastingRule }.Any(rule => refusal.Message.Contains(rule, StringComparison.Ordinal));
 
     /// <summary>How these options differ from what a store was created with, in a sentence; null if they do not.</summary>
     /// <param name="store">The store's place.</param>

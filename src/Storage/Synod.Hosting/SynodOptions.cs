@@ -21,6 +21,18 @@ public abstract record SynodOptions : EngineOptions
     /// <summary>True to refuse to create a store, so that a lost one does not look new. Set it after the first start.</summary>
     public bool MustExist { get; set; }
 
+    /// <summary>
+    /// True to create a store although this process cannot remember it, as in a container whose only volume has the data. Set it only for
+    /// the first start. <see cref="MustExist"/> overrides it.
+    /// </summary>
+    public bool Create { get; set; }
+
+    /// <summary>
+    /// The code that the refusal of a copied or set-back data directory names. The store then goes on in a new timeline. The code fits only
+    /// that state of the directory.
+    /// </summary>
+    public string? AcceptCopy { get; set; }
+
     /// <summary>When to warn about low disk space and an old backup.</summary>
     public WarningThresholds WarnAt { get; set; } = new();
 }

@@ -93,6 +93,11 @@ internal static class ServeCommand
                 throw CliException.Usage("--follow and --trust cannot be combined with --machines: a read replica is a single server.");
             }
 
+            if (server.AcceptCopy is not null)
+            {
+                throw CliException.Usage("--accept-copy cannot be combined with --machines. For a node, use 'synod promote'.");
+            }
+
             var silo = command.ReadService(parsed, SiloOptionsOf(server));
             await SiloCommand.ServeAsync(settings.ReadBeyondServer(parsed, silo), output, stop);
         }

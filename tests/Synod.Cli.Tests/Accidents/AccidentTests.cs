@@ -41,6 +41,28 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
     public Task A_server_signs_one_history_with_more_seeds(int seed) => A_server_signs_one_history(seed);
 
     [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    [InlineData(1)]
+    public Task A_server_in_the_default_layout_signs_one_history(int seed) => RunAsync(new DefaultSite(_files), seed);
+
+    [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Long")]
+    [MemberData(nameof(Seeds))]
+    public Task A_server_in_the_default_layout_signs_one_history_with_more_seeds(int seed) =>
+        A_server_in_the_default_layout_signs_one_history(seed);
+
+    [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Thorough")]
+    [InlineData(1)]
+    [InlineData(2)]
+    public Task An_embedded_ledger_signs_one_history(int seed) => RunAsync(new EmbeddedSite(_files), seed);
+
+    [TheoryIf(Has.Linux)]
+    [Trait("Tier", "Long")]
+    [MemberData(nameof(Seeds))]
+    public Task An_embedded_ledger_signs_one_history_with_more_seeds(int seed) => An_embedded_ledger_signs_one_history(seed);
+
+    [TheoryIf(Has.Linux)]
     [Trait("Tier", "Long")]
     [MemberData(nameof(Seeds))]
     public Task Three_nodes_sign_one_history(int seed) => RunAsync(new DirectorySite(_files, size: 3), seed);
@@ -59,7 +81,7 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
         await using var running = site;
         var random = new Random(seed);
         var person = new Operator(site, _files, output.WriteLine);
-        await Books.RunAsync(site.Url, "signing-key", "create", site.Key);
+        await site.PrepareAsync();
         await person.StartAsync();
         await _books.PayAsync(site.Url);
 
@@ -73,18 +95,27 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
             await _books.PayAsync(site.Url);
         }
 
+        if (!site.IsServer)
+        {
+            // The first one, and those after the lost volume and the snapshot.
+            Assert.Equal(3, _books.OriginCount);
+            return;
+        }
+
         output.WriteLine("== Promotion");
         await PromoteReplicaAsync(site, person);
 
-        // The first one, and at least those after the lost volume and the promotion.
-        Assert.InRange(_books.OriginCount, 3, 4);
+        // The first one, and at least those after the lost volume and the promotion. In the default layout the promoted replica shares the
+        // memory of its source, which therefore needs a timeline for its return.
+        var (least, most) = site is DefaultSite ? (5, 5) : (3, 4);
+        Assert.InRange(_books.OriginCount, least, most);
     }
 
     // The snapshot has a key that the backup knows as revoked, and both lack the last payment.
     private async Task StrikeAsync(Site site, Operator person, Accident accident, Random random)
     {
         var name = $"leaver-{(int)accident}";
-        var created = await Books.RunAsync(site.Url, "key", "create", name, "--may", "write", "--json");
+        var created = site.IsServer ? await Books.RunAsync(site.Url, "key", "create", name, "--may", "write", "--json") : null;
         if (accident == Accident.Setback)
         {
             await site.StopAsync();
@@ -92,9 +123,13 @@ public sealed class AccidentTests(ITestOutputHelper output) : IDisposable
             await person.StartAsync();
         }
 
-        await Books.RunAsync(site.Url, "key", "revoke", name);
+        if (created is not null)
+        {
+            await Books.RunAsync(site.Url, "key", "revoke", name);
+            _books.RevokedInBackup.Add(created.Json.GetProperty("secret").GetString()!);
+        }
+
         await person.BackUpAsync();
-        _books.RevokedInBackup.Add(created.Json.GetProperty("secret").GetString()!);
         await _books.PayAsync(site.Url);
         if (accident == Accident.MoveAndReturn)
         {

@@ -16,7 +16,7 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
     public async Task BackUpAsync()
     {
         _newestBackup = files[$"backup-{++_backups}"];
-        await Books.RunAsync(site.Url, ["backup", "-o", _newestBackup, "--key-kept-elsewhere", .. site.Location]);
+        await Books.RunAsync(site.Url, ["backup", "-o", _newestBackup, .. site.BackupKeyOptions, .. site.Location]);
     }
 
     /// <summary>Moves the running service to a new place, without a loss.</summary>
@@ -49,6 +49,11 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
             await mount();
             await RequireStartAsync();
         }
+        else if (site is EmbeddedSite application && CopyCode().Match(output) is { Success: true } code)
+        {
+            application.AcceptCopy = code.Groups["code"].Value;
+            await ResumeAsync();
+        }
         else if (Promotion().Match(output) is { Success: true } promotion)
         {
             var line = CliRun.Split(promotion.Groups["line"].Value);
@@ -68,6 +73,9 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
 
     [GeneratedRegex("'synod (?<line>promote --data [^']+ --after-loss)'")]
     private static partial Regex Promotion();
+
+    [GeneratedRegex("--accept-copy (?<code>[0-9a-f]+)")]
+    private static partial Regex CopyCode();
 
     [GeneratedRegex(@"'synod acceptors replace (?<number>\d+) --data DIR'")]
     private static partial Regex Replacement();
@@ -92,8 +100,8 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
     private async Task RestoreAsync(string backup, string declaration)
     {
         site.Place = ++Place;
-        await Task.WhenAll(
-            site.RestoreLines(backup).Select(line => Books.RunAsync(site.Url, [.. line, "--replace", declaration, "--key", site.Key])));
+        string[] options = ["--replace", declaration, .. site.RestoreKeyOptions];
+        await Task.WhenAll(site.RestoreLines(backup).Select(line => Books.RunAsync(site.Url, [.. line, .. options])));
         await ResumeAsync();
     }
 
@@ -101,7 +109,11 @@ internal sealed partial class Operator(Site site, Scratch files, Action<string> 
     private async Task ResumeAsync()
     {
         await RequireStartAsync();
-        await Books.RunAsync(site.Url, "key", "import", _newestBackup, "--accept-revocations-lost");
+        if (site.IsServer)
+        {
+            await Books.RunAsync(site.Url, "key", "import", _newestBackup, "--accept-revocations-lost");
+        }
+
         await BackUpAsync();
     }
 

@@ -5,8 +5,8 @@ using Synod.Engine.Access;
 namespace Synod.Cli.Tests.Accidents;
 
 /// <summary>
-/// A service with a fixed origin and a first key, and without <c>--must-exist</c>. Its signing key is outside its store, and survives
-/// every accident.
+/// A service with a fixed origin and a first key, and without <c>--must-exist</c>. By default its signing key is outside its store, and
+/// survives every accident.
 /// </summary>
 internal abstract partial class Site(Scratch files, int size) : IAsyncDisposable
 {
@@ -21,7 +21,16 @@ internal abstract partial class Site(Scratch files, int size) : IAsyncDisposable
     /// <summary>The option by which a command finds the store.</summary>
     public abstract string[] Location { get; }
 
-    public string Key => files["signing.key"];
+    public virtual string Key => files["signing.key"];
+
+    /// <summary>False for an embedded ledger, which has neither API keys nor read replicas.</summary>
+    public virtual bool IsServer => true;
+
+    /// <summary>The options by which a backup has the signing key, or goes without it.</summary>
+    public virtual string[] BackupKeyOptions => ["--key-kept-elsewhere"];
+
+    /// <summary>The options by which a restore gets the signing key.</summary>
+    public virtual string[] RestoreKeyOptions => ["--key", Key];
 
     public string Url => UrlOf(0);
 
@@ -29,10 +38,15 @@ internal abstract partial class Site(Scratch files, int size) : IAsyncDisposable
 
     protected IPAddress[] Addresses { get; } = Loopback.Draw(size);
 
+    protected virtual string[] ServeKeyOptions => ["--key", Key];
+
+    /// <summary>Does what comes before the first start.</summary>
+    public virtual Task PrepareAsync() => Books.RunAsync(Url, "signing-key", "create", Key);
+
     /// <summary>Starts all processes, and returns their output. If they refuse to serve, it stops them again.</summary>
-    public async Task<(bool Serves, string Output)> StartAsync()
+    public virtual async Task<(bool Serves, string Output)> StartAsync()
     {
-        string[] common = ["--key", Key, "--origin", Origin, "--first-key", AccessKey.HashOf(AdminKey)];
+        string[] common = [.. ServeKeyOptions, "--origin", Origin, "--first-key", AccessKey.HashOf(AdminKey)];
         _running = [.. Addresses.Select((_, i) => new Serving([.. CommandOf(i), .. common, "--urls", UrlOf(i)]))];
         await Eventually.ReadAsync(
             () => Task.FromResult(ReadOutput()),
@@ -46,7 +60,7 @@ internal abstract partial class Site(Scratch files, int size) : IAsyncDisposable
         return outcome;
     }
 
-    public async Task StopAsync()
+    public virtual async Task StopAsync()
     {
         await Task.WhenAll(_running.Select(one => one.DisposeAsync().AsTask()));
         _running = [];
@@ -83,8 +97,12 @@ internal abstract partial class Site(Scratch files, int size) : IAsyncDisposable
 }
 
 /// <summary>A single server, or three nodes.</summary>
-internal sealed class DirectorySite(Scratch files, int size) : Site(files, size)
+internal class DirectorySite(Scratch files, int size) : Site(files, size)
 {
+    // As a disk's snapshot, which keeps the creation times of the acceptors' files; for a fresh copy; and for a copy over the files.
+    private static readonly string[] Clearings =
+        ["find \"$0\" -type f ! -name 'acceptor-*.db' -delete", "rm -r \"$0\" && mkdir \"$0\"", "true"];
+
     public override string[] Location => ["--data", DataOf(0)];
 
     private IEnumerable<int> All => Enumerable.Range(0, Addresses.Length);
@@ -97,8 +115,7 @@ internal sealed class DirectorySite(Scratch files, int size) : Site(files, size)
 
     public override async Task SetBackAsync(Random random)
     {
-        // A disk's snapshot keeps the creation times of the acceptors' files, and a copy does not.
-        var clear = random.Next(2) == 0 ? "find \"$0\" -type f ! -name 'acceptor-*.db' -delete" : "rm -r \"$0\" && mkdir \"$0\"";
+        var clear = Clearings[random.Next(Clearings.Length)];
         int[] struck = random.Next(2) == 0 ? [.. All] : [random.Next(Addresses.Length)];
         foreach (var i in struck)
         {
@@ -115,6 +132,8 @@ internal sealed class DirectorySite(Scratch files, int size) : Site(files, size)
     protected override string[] CommandOf(int process) =>
         ["serve", .. StoreOptionsOf(process), .. Addresses.Length == 1 ? [] : PortsOf(process)[2..]];
 
+    protected string DataOf(int process) => Files[$"data-{Place}-{process}"];
+
     private string[] StoreOptionsOf(int process) => Addresses.Length == 1
         ? ["--data", DataOf(process)]
         :
@@ -124,8 +143,6 @@ internal sealed class DirectorySite(Scratch files, int size) : Site(files, size)
         ];
 
     private Task<string[]> ForAllAsync(string script) => Task.WhenAll(All.Select(i => Tool.RunAsync("sh", "-c", script, DataOf(i))));
-
-    private string DataOf(int process) => Files[$"data-{Place}-{process}"];
 
     private string SnapshotOf(int process) => Files[$"snapshot-{process}"];
 }

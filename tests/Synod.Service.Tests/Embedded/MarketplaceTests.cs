@@ -50,7 +50,7 @@ public sealed partial class MarketplaceTests : IDisposable
             "dotnet", [Path.Combine(AppContext.BaseDirectory, "marketplace.dll"), .. arguments])
         {
             WorkingDirectory = _folder,
-            Environment = { ["ASPNETCORE_URLS"] = "http://127.0.0.1:0" },
+            Environment = { ["ASPNETCORE_URLS"] = "http://127.0.0.1:0", ["ASPNETCORE_ENVIRONMENT"] = "Development" },
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         })!;

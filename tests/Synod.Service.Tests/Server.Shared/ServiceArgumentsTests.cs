@@ -21,7 +21,8 @@ public class ServiceArgumentsTests
 
         Assert.Equal(new Options(), arguments.Read(parsed, new Options()));
         var withVariables = arguments.All.Where(option => option.Description?.Contains("SYNOD_", StringComparison.Ordinal) == true);
-        Assert.Equal(["--first-key", "--must-exist"], withVariables.Select(option => option.Name));
+        Assert.Equal(["--first-key", "--must-exist", "--create"], withVariables.Select(option => option.Name));
+        Assert.Equal(withVariables, arguments.AlwaysFromVariables);
     }
 
     [Fact]

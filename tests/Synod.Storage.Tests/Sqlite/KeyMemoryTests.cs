@@ -55,7 +55,7 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     public async Task A_snapshot_of_a_running_server_is_noticed_without_a_clean_stop()
     {
         await ServeAsync();
-        var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
+        var (files, memory, time) = (StoreFiles.In(Root), KeyMemory.Of(Key), new FakeTimeProvider());
         await using var counter = new RollbackCounter(files, memory, "votes", time);
         var snapshot = await File.ReadAllTextAsync(files.Count);
         time.Advance(RollbackCounter.Period);
@@ -72,7 +72,7 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     public async Task A_volume_that_was_detached_under_a_running_server_serves_at_its_return()
     {
         await ServeAsync();
-        var (files, memory, time) = (StoreFiles.In(Root), new KeyMemory(Key), new FakeTimeProvider());
+        var (files, memory, time) = (StoreFiles.In(Root), KeyMemory.Of(Key), new FakeTimeProvider());
         await using (new RollbackCounter(files, memory, "votes", time))
         {
             Directory.Move(Root, Beside("detached"));
@@ -91,7 +91,7 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
         await ServeAsync("example.com/ledgers");
         Directory.Delete(Key + ".memory", recursive: true);
         using var signer = SigningKeyFile.Open(Key, false, null);
-        new KeyMemory(Key).Remember("successor", new Timeline(7).PrefixOf("example.com/ledgers"), signer);
+        KeyMemory.Of(Key).Remember("successor", new Timeline(7).PrefixOf("example.com/ledgers"), signer);
 
         await AssertRefusedAsync("was replaced.*successor");
     }
@@ -113,9 +113,23 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     }
 
     [Fact]
-    public async Task A_key_in_a_folder_that_cannot_be_written_serves_and_asks_for_must_exist()
+    public async Task A_key_in_a_folder_that_cannot_be_written_is_remembered_in_the_state_folder()
+    {
+        new SigningKeyEditor(Key).Create();
+        await File.WriteAllTextAsync(Key + ".memory", "No folder can be made here.");
+        await ServeAsync();
+        Assert.Empty(await ServeAsync());
+
+        Directory.Move(Root, Beside("unmounted"));
+
+        await AssertRefusedAsync("There is no store .*synod-state.* remembers the store");
+    }
+
+    [Fact]
+    public async Task A_store_that_nothing_can_remember_serves_and_asks_for_must_exist()
     {
         await File.WriteAllTextAsync(Key + ".memory", "No folder can be made here.");
+        await File.WriteAllTextAsync(Beside(".synod-state"), "Nor here.");
 
         Assert.Empty(await ServeAsync());
         Assert.Contains("set --must-exist", Assert.Single(await ServeAsync()), StringComparison.Ordinal);
@@ -123,7 +137,19 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     }
 
     [Fact]
-    public async Task A_key_that_is_named_inside_the_directory_needs_no_memory()
+    public async Task A_second_store_is_first_told_to_get_a_key_of_its_own()
+    {
+        await ServeAsync();
+
+        var refusal = Assert.Throws<StoreDirectoryException>(() => DirectoryStore.Open(Beside("staging"), null, null, Key));
+
+        Assert.Matches("For other books, give --key a new file.*restore.*delete", refusal.Message);
+        await DirectoryStore.Open(Beside("staging"), null, null, Beside("staging.key")).DisposeAsync();
+        Assert.Equal("*\n", await File.ReadAllTextAsync(Beside("signing.key.memory/.gitignore")));
+    }
+
+    [Fact]
+    public async Task A_key_that_is_named_inside_the_directory_has_no_memory_there()
     {
         await DirectoryStore.Open(Root, null, null, In("own.pem")).DisposeAsync();
 
@@ -132,7 +158,7 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
 
     private async Task<IReadOnlyList<string>> ServeAsync(string? origin = null, bool mustExist = false)
     {
-        await using var store = DirectoryStore.Open(Root, null, origin, Key, mustExist);
+        await using var store = DirectoryStore.Open(Root, null, origin, Key, rules: new DirectoryRules { MustExist = mustExist });
         return store.Warnings;
     }
 

@@ -30,9 +30,10 @@ public sealed class StoreCreationTests : StoreDirectoryTest
 
         var votes = Enumerable.Range(1, acceptors).Select(n => $"acceptor-{n}.db");
         string[] expected = [".gitignore", "index.db", "signing.key", "synod.creator", "synod.files", "synod.json", "synod.lock", .. votes];
+        var stamp = Assert.Single(Directory.GetFiles(Root, "synod.stamp-*"));
         Assert.Equal(
             expected.Order(StringComparer.Ordinal),
-            Directory.EnumerateFiles(Root).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+            Directory.EnumerateFiles(Root).Except([stamp]).Select(Path.GetFileName).Order(StringComparer.Ordinal));
         Assert.Equal($"{StoreFormats.Newest}\n", File.ReadAllText(In("synod.creator")));
         Assert.Equal("*\n", File.ReadAllText(In(".gitignore")));
         if (!OperatingSystem.IsWindows())

@@ -19,6 +19,9 @@ internal sealed record NodeLocation(NodeList Machines, IPEndPoint Own, string Da
     /// <summary>True if the node may join a store, but not found one.</summary>
     public bool MustExist { get; init; }
 
+    /// <summary>True if the node may found a store that it cannot remember.</summary>
+    public bool Create { get; init; }
+
     /// <summary>For a restore, the <see cref="NodeDescription.Timeline"/>.</summary>
     public string? Timeline { get; init; }
 
@@ -235,7 +238,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
             Backup = backup?.Hash,
             Origin = StoreOptions.Problem(null, location.Origin) is { } fault ? throw new NodeRefusedException(fault) : location.Origin,
         };
-        var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup, KeyMemory.Outside(location.Data, location.Key));
+        var directory = NodeDirectory.OpenOrCreate(location.Data, wanted, backup, KeyMemory.Of(location.Key, location.Data));
         NodeStore? store = null;
         try
         {
@@ -275,12 +278,21 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         }
 
         // Nodes on one host share the memory, so the others may have listed this very store already.
-        return founder.Backup is null && _directory.Memory is { } memory && !memory.Knows(founder.Store!)
-            ? memory.FindCreationRefusal(place, founder.Origin)
-            : null;
+        if (founder.Backup is not null || _directory.Memory is not { } memory || memory.Knows(founder.Store!))
+        {
+            return null;
+        }
+
+        if (memory.FindEarlier(founder.Origin) is { } earlier)
+        {
+            return StoreOptions.Lost(place, [earlier], "give --key a new file");
+        }
+
+        var needsMemory = !exists && !location.Create && !Volumes.IsTemporary(Root);
+        return !needsMemory || Volumes.KeepsFiles(memory.Folder) ? null : StoreOptions.Unremembered(place, memory.Folder);
     }
 
-    // Finds this node's store, and lists it beside the signing key, unless a later one has replaced it.
+    // Finds this node's store, and lists it in the signing key's memory, unless a later one has replaced it.
     private async Task JoinAsync(NodeLocation location, Action<NodeWait> waiting, CancellationToken cancellationToken)
     {
         await _node.JoinAsync(waiting, cancellationToken);

@@ -23,6 +23,7 @@ public sealed class StoreMemoryTests : IDisposable
         await LoseStoreAsync(WithData);
 
         await AssertRefusedAsync(WithoutData, $"delete '{KeyMemory}'");
+        await AssertRefusedAsync(WithData, $"delete '{KeyMemory}' and '{Memory}'");
         Directory.Delete(KeyMemory, recursive: true);
         await AssertRefusedAsync(WithData, $"delete '{Memory}'");
         File.Delete(Memory);
@@ -30,6 +31,19 @@ public sealed class StoreMemoryTests : IDisposable
         await using var next = await OpenAsync(WithData);
         Assert.True(next.IsNew);
         Assert.Empty(next.Warnings);
+    }
+
+    [Fact]
+    public async Task A_store_that_nothing_can_remember_is_created_only_on_request()
+    {
+        await File.WriteAllTextAsync(KeyMemory, "No folder can be made here.");
+        await File.WriteAllTextAsync(_scratch[".synod-state"], "Nor here.");
+
+        await AssertRefusedAsync(WithoutData, "pass --create once");
+        await AssertRefusedAsync(WithoutData with { Create = true, MustExist = true }, "--must-exist");
+
+        await using var store = await OpenAsync(WithoutData with { Create = true });
+        Assert.True(store.IsNew);
     }
 
     [Fact]

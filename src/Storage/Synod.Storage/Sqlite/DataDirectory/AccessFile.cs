@@ -18,6 +18,9 @@ public sealed class AccessFile(string directory) : IAccessStore
     /// <inheritdoc/>
     public IStoreAcceptors? Acceptors { get; init; }
 
+    /// <summary>Called when this process has recorded that the store has keys.</summary>
+    internal Action? OnLocked { get; init; }
+
     private IEnumerable<StoreFiles> OtherDisks => Acceptors is DirectoryAcceptors acceptors
         ? acceptors.Plan.All.Select(place => place.At).Distinct().Where(Directory.Exists).Select(StoreFiles.In)
         : [];
@@ -63,6 +66,7 @@ public sealed class AccessFile(string directory) : IAccessStore
             WriteLock(_files);
             return true;
         });
+        OnLocked?.Invoke();
         return default;
     }
 

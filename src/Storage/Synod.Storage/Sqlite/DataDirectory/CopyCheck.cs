@@ -6,7 +6,10 @@ namespace Synod.Storage.Sqlite;
 /// Notices that a data directory was copied: <c>synod.files</c> says when the acceptors' files were created, and those of a copy were
 /// created later. A rename, a reboot, or use from another mount, node or container leaves that time unchanged.
 /// </summary>
-/// <remarks>Each file has its own time in its table <c>meta</c> too, which counts if <c>synod.files</c> is lost or garbled.</remarks>
+/// <remarks>
+/// Each file has its own time in its table <c>meta</c> too, which counts if <c>synod.files</c> is lost or garbled. A copy onto the existing
+/// files keeps their times, and is noticed by their <see cref="VoteStamps"/>.
+/// </remarks>
 internal static class CopyCheck
 {
     /// <summary>True for a copy. It writes nothing.</summary>
@@ -24,10 +27,10 @@ internal static class CopyCheck
             let noted = listed == now ? listed : ReadRow(path) ?? listed
             where noted is not null
             select now == noted).ToArray();
-        return known.Length > 0 && !known.Contains(true);
+        return (known.Length > 0 && !known.Contains(true)) || VoteStamps.AreOlder(files, votes);
     }
 
-    /// <summary>Notes the times of acceptors' files that are no copies. The caller has checked that they belong to the store.</summary>
+    /// <summary>Notes and stamps acceptors' files that are no copies. The caller has checked that they belong to the store.</summary>
     public static void Record(StoreFiles files, string[] votes)
     {
         if (!AreCopies(files, votes))
@@ -46,6 +49,7 @@ internal static class CopyCheck
         }
 
         Array.ForEach(votes, RenewRow);
+        VoteStamps.Renew(files, votes);
     }
 
     /// <summary>The refusal of a server's directory that is a copy.</summary>
@@ -61,38 +65,20 @@ internal static class CopyCheck
             ? $"{Explain(files)} It is not opened, since it would vote with the acceptors that the original has in other directories."
             : null);
 
-    // Null if the file system does not record creation times. On Linux, .NET would return the time of the last change.
-    private static string? LineOf(string path) =>
+    /// <summary>A file's name and creation time; null if the file system does not record that.</summary>
+    /// <remarks>On Linux, .NET would return the time of the last change.</remarks>
+    public static string? LineOf(string path) =>
         (OperatingSystem.IsLinux() ? FileNode.Of(path)?.CreatedAt : File.GetCreationTimeUtc(path)) is { } time
             ? string.Create(CultureInfo.InvariantCulture, $"{Path.GetFileName(path)} {time:O}")
             : null;
 
-    private static string? ReadRow(string path) =>
-        Use(path, SqliteSlotStore.Options with { ReadsOnly = true }, file => file.Read(FileIdentity.CreationOf));
+    private static string? ReadRow(string path) => VoteMeta.Read(path, FileIdentity.CreationOf);
 
     private static void RenewRow(string path)
     {
         if (LineOf(path) is { } line && line != ReadRow(path))
         {
-            Use(path, SqliteSlotStore.Options, file => file.Write(session => FileIdentity.SetCreation(session, line)));
-        }
-    }
-
-    private static T? Use<T>(string path, SqliteFileOptions options, Func<SqliteFile, T> use)
-    {
-        var file = new SqliteFile(path, options);
-        try
-        {
-            return use(file);
-        }
-        catch (StoreException)
-        {
-            // Opening the acceptor reports a damaged file, and a full disk must not stop a start.
-            return default;
-        }
-        finally
-        {
-            file.Close();
+            _ = VoteMeta.TryWrite(path, session => FileIdentity.SetCreation(session, line));
         }
     }
 }

@@ -9,44 +9,33 @@ public static class DirectoryStore
     /// <summary>Opens it for a server or an embedded ledger.</summary>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
     public static Store Open(
-        string? path, int? acceptors, string? origin, string? key = null, bool mustExist = false, int? maxFormat = null)
+        string? path, int? acceptors, string? origin, string? key = null, int? maxFormat = null, DirectoryRules? rules = null)
     {
-        var files = StoreFiles.In(path ?? DefaultPath);
-        var memory = KeyMemory.Outside(files.Root, key);
-        var isNew = CheckIsNew(path, mustExist);
-        StoreDirectoryException.ThrowIf(memory is null ? null : FindRefusal(files, memory, isNew, origin));
-        var directory = SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, key, maxFormat);
-        memory?.Remember(directory.StoreId, directory.Origin, directory.Signer);
-        return new Opened(directory)
-        {
-            IsNew = isNew,
-            Counter = memory is null ? null : new RollbackCounter(files, memory, directory.StoreId, TimeProvider.System),
-
-            // A first start cannot have --must-exist.
-            MemoryWarning = isNew || mustExist ? null : memory?.Warning,
-        };
+        var guard = new DirectoryGuard(path ?? DefaultPath, key, rules ?? new DirectoryRules());
+        var directory = guard.Admit(
+            origin, () => SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, key, maxFormat));
+        return new Opened(directory, guard) { IsNew = guard.IsNew };
     }
 
     /// <summary>Opens it for one of this machine's silos, which serve it together, each with an index of its own.</summary>
     /// <exception cref="StoreDirectoryException">The directory cannot be used.</exception>
-    public static async Task<Store> OpenForSiloAsync(
-        string? path, int? acceptors, string? origin, bool mustExist = false, int? maxFormat = null)
+    public static async Task<Store> OpenForSiloAsync(string? path, int? acceptors, string? origin, int? maxFormat, DirectoryRules rules)
     {
-        var isNew = CheckIsNew(path, mustExist);
-        var directory = SqliteStoreDirectory.OpenOrCreate(
-            path ?? DefaultPath, acceptors, origin, TimeProvider.System, maxFormat: maxFormat);
+        var guard = new DirectoryGuard(path ?? DefaultPath, key: null, rules);
+        var directory = guard.Admit(
+            origin,
+            () => SqliteStoreDirectory.OpenOrCreate(path ?? DefaultPath, acceptors, origin, TimeProvider.System, maxFormat: maxFormat));
         SiloLock? siloLock = null;
         try
         {
             siloLock = SiloLock.Take(directory.Root);
-            return new Opened(directory, siloLock, siloLock.Index is { } index ? IndexDirectory.Open(index, directory.StoreId) : null)
-            {
-                IsNew = isNew,
-            };
+            var ownIndex = siloLock.Index is { } index ? IndexDirectory.Open(index, directory.StoreId) : null;
+            return new Opened(directory, guard, siloLock, ownIndex) { IsNew = guard.IsNew };
         }
         catch
         {
-            await new Opened(directory, siloLock).DisposeAsync();
+            await directory.DisposeAsync();
+            siloLock?.Dispose();
             throw;
         }
     }
@@ -59,31 +48,10 @@ public static class DirectoryStore
         return isNew && mustExist ? throw new StoreDirectoryException(StoreOptions.Missing(path ?? DefaultPath)) : isNew;
     }
 
-    private static string? FindRefusal(StoreFiles files, KeyMemory memory, bool isNew, string? origin)
+    private sealed class Opened(
+        SqliteStoreDirectory directory, DirectoryGuard guard, SiloLock? siloLock = null, SqliteShardIndex? ownIndex = null) : Store
     {
-        if (isNew)
-        {
-            return memory.FindCreationRefusal(files.Root, origin);
-        }
-
-        var manifest = StoreManifest.Require(files);
-        var promote = $"run 'synod promote {files.Option} --after-loss'";
-        if (memory.FindReplacement(files.Root, manifest.StoreId, manifest.PresentOrigin(), promote) is { } replaced)
-        {
-            return replaced;
-        }
-
-        return RollbackCounter.IsSetBack(files, memory, manifest.StoreId)
-            ? $"'{files.Root}' was set back, or is an older copy: '{memory.Folder}' remembers a later state of this store. "
-                + $"If the newest directory still exists, use that one. Otherwise {promote}."
-            : null;
-    }
-
-    private sealed class Opened(SqliteStoreDirectory directory, SiloLock? siloLock = null, SqliteShardIndex? ownIndex = null) : Store
-    {
-        public RollbackCounter? Counter { get; init; }
-
-        public string? MemoryWarning { get; init; }
+        private readonly RollbackCounter _counter = guard.Watch(directory);
 
         public override string Id => siloLock is null ? directory.StoreId : $"{directory.StoreId}/{siloLock.Group}";
 
@@ -97,14 +65,15 @@ public static class DirectoryStore
 
         public override ICheckpointSigner Signer => directory.Signer;
 
-        public override IAccessStore Keys { get; } = new AccessFile(directory.Root) { Acceptors = directory.Sets };
+        public override IAccessStore Keys { get; } =
+            new AccessFile(directory.Root) { Acceptors = directory.Sets, OnLocked = () => guard.Remember(directory) };
 
         public override IStoreFormat Format => directory.Format;
 
         public override RepairPorts Mending => directory.Mending(ownIndex);
 
         public override IReadOnlyList<string> Warnings =>
-            [.. directory.Warnings, .. new[] { MemoryWarning, Counter?.Warning }.OfType<string>()];
+            [.. directory.Warnings, .. guard.Warnings, .. new[] { _counter.Warning }.OfType<string>()];
 
         public override IBackupNote BackupNote { get; } = new BackupNoteFile(directory.Root);
 
@@ -121,11 +90,7 @@ public static class DirectoryStore
             }
 
             await directory.DisposeAsync();
-            if (Counter is not null)
-            {
-                await Counter.DisposeAsync();
-            }
-
+            await _counter.DisposeAsync();
             siloLock?.Dispose();
         }
     }

@@ -4,19 +4,26 @@ using Synod.Proofs;
 namespace Synod.Storage.Sqlite;
 
 /// <summary>
-/// The stores that a signing key has served, in a folder beside the key's file. That folder outlasts a lost volume or database, which would
-/// otherwise look like the place for a new store.
+/// The stores that a signing key has served. The folder outlasts a lost volume or database, which would otherwise look like the place for a
+/// new store. It is beside the key's file if files last there, and otherwise in the user's <see cref="StateFolder"/>.
 /// </summary>
 /// <remarks>
-/// The constructor reads the list. Call it before looking for the store, since another process may create and list that store meanwhile.
+/// The list is read at the construction. Do that before looking for the store, since another process may create and list it meanwhile.
 /// </remarks>
-/// <param name="key">The file of the signing key.</param>
-public sealed class KeyMemory(string key)
+public sealed class KeyMemory
 {
-    private readonly MemoryFile<Served?[]> _file = new(FolderOf(key), "stores.json");
+    private readonly string[] _keys;
+    private readonly MemoryFile<Served?[]> _file;
+
+    private KeyMemory(string folder, string[] keys)
+    {
+        Folder = folder;
+        _keys = keys;
+        _file = new MemoryFile<Served?[]>(folder, "stores.json");
+    }
 
     /// <summary>The full path of the folder.</summary>
-    public string Folder { get; } = FolderOf(key);
+    public string Folder { get; }
 
     /// <summary>Why the next start may not notice a lost store; null if it will.</summary>
     public string? Warning => _file.Warning is { } failure
@@ -26,20 +33,42 @@ public sealed class KeyMemory(string key)
     // In the order of their first starts.
     private Served[] Stores => [.. (_file.AtStart ?? []).OfType<Served>()];
 
-    /// <summary>The memory of a key outside a data directory; null for a key inside it, which is lost with the directory.</summary>
-    public static KeyMemory? Outside(string data, string? key) =>
-        key is null || Path.GetDirectoryName(Path.GetFullPath(key)) == StoreFiles.In(data).Root ? null : new KeyMemory(key);
-
-    /// <summary>Why the key must not begin a store; null if it may.</summary>
-    /// <param name="place">Where the store would be.</param>
-    /// <param name="origin">The origin that it would get; null for a new one.</param>
-    /// <exception cref="KeyFileException">The key cannot be read.</exception>
-    public string? FindCreationRefusal(string place, string? origin)
+    /// <summary>The memory of a key that is in no data directory.</summary>
+    /// <param name="key">The file of the signing key, which need not exist yet.</param>
+    public static KeyMemory Of(string key)
     {
-        var keys = File.Exists(key) ? new SigningKeyEditor(key).List() : [];
-        var earlier = Array.FindLast(Stores, one => keys.Any(listed => listed.Id == one.Key) || (origin is not null && one.Has(origin)));
-        var evidence = earlier is not null ? $"remembers the store {earlier.Id}" : _file.WasDamaged ? "remembers one" : null;
-        return evidence is null ? null : StoreOptions.Lost(place, Folder, evidence);
+        var keys = ListIds(key);
+        var beside = Path.GetFullPath(key) + ".memory";
+        if (Directory.Exists(beside) || Volumes.KeepsFiles(beside))
+        {
+            return new KeyMemory(beside, keys);
+        }
+
+        var inState = FindInStateFolder(Path.GetFullPath(key), keys);
+        return new KeyMemory(inState is not null && (Directory.Exists(inState) || Volumes.IsWritable(inState)) ? inState : beside, keys);
+    }
+
+    /// <summary>The memory of a data directory's key; null for one inside it that does not exist yet, or has no state folder.</summary>
+    /// <param name="key">The file of the signing key.</param>
+    /// <param name="data">The data directory.</param>
+    public static KeyMemory? Of(string key, string data)
+    {
+        var root = StoreFiles.In(data).Root;
+        if (!Volumes.IsWithin(root, Path.GetFullPath(key)))
+        {
+            return Of(key);
+        }
+
+        var keys = ListIds(key);
+        return FindInStateFolder(root, keys) is { } folder ? new KeyMemory(folder, keys) : null;
+    }
+
+    /// <summary>The store that keeps the key from beginning another one; null if there is none.</summary>
+    /// <param name="origin">The origin that the new store would get; null for a new one.</param>
+    public RememberedStore? FindEarlier(string? origin)
+    {
+        var earlier = Array.FindLast(Stores, one => _keys.Contains(one.Key) || (origin is not null && one.Has(origin)));
+        return earlier is not null || _file.WasDamaged ? new RememberedStore(Folder, earlier?.Id) : null;
     }
 
     /// <summary>True if the key has served this store.</summary>
@@ -69,11 +98,49 @@ public sealed class KeyMemory(string key)
         _file.Save(Stores.Any(one => one.Is(store, origin))
             ? [.. Stores.Select(one => one.Is(store, origin) ? served : one)]
             : [.. Stores, served]);
+        HideFromGit();
     }
 
-    private static string FolderOf(string key) => Path.GetFullPath(key) + ".memory";
+    private static string[] ListIds(string key)
+    {
+        try
+        {
+            // A pipe can be read only once.
+            var isFile = File.Exists(key) && FileNode.Of(key) is not { IsPlain: false };
+            return isFile ? [.. new SigningKeyEditor(key).List().Select(listed => listed.Id)] : [];
+        }
+        catch (KeyFileException)
+        {
+            // The opening of the store reports it.
+            return [];
+        }
+    }
+
+    // A rotated key keeps the folder of its predecessor, which its file still lists.
+    private static string? FindInStateFolder(string path, string[] keys)
+    {
+        string[] folders = StateFolder.For(path) is { } state ? [.. keys.Select(id => Path.Combine(state, "keys", id))] : [];
+        return Array.Find(folders, Directory.Exists) ?? folders.FirstOrDefault();
+    }
 
     private static bool IsOnFirstTimeline(string origin) => Timeline.Of($"{origin}/{ShardKey.Directory}").IsFirst;
+
+    // A committed memory would refuse the first start of every clone.
+    private void HideFromGit()
+    {
+        var path = Path.Combine(Folder, ".gitignore");
+        try
+        {
+            if (!File.Exists(path))
+            {
+                DurableFile.WriteAllText(path, "*\n");
+            }
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            // The list's own warning names a folder that cannot be written.
+        }
+    }
 
     // A store may be older than the memory. If it is on the first timeline, it came before all stores on later ones.
     private IEnumerable<Served> ListedAfter(string store, string origin) => Stores.Any(one => one.Is(store, origin))

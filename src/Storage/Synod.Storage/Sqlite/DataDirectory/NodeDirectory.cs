@@ -36,7 +36,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     /// <summary>The description that was on the disk when the opening ended.</summary>
     public NodeDescription Opened { get; }
 
-    /// <summary>The memory of a signing key outside the directory, by which it notices that it was set back; null for none.</summary>
+    /// <summary>The memory of its signing key, by which it notices that it was set back; null for none.</summary>
     public KeyMemory? Memory { get; private init; }
 
     /// <inheritdoc cref="RollbackCounter.Warning"/>
@@ -72,6 +72,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
     public static NodeDirectory OpenOrCreate(string path, NodeDescription wanted, RestoredVotes? restored, KeyMemory? memory = null)
     {
         var files = StoreFiles.In(path);
+        StoreDirectoryException.ThrowIf(File.Exists(files.Manifest) ? null : StoreOptions.FindMissingVolume(files.Root));
         try
         {
             StoreCreation.PrepareDirectory(files with { NamedKey = wanted.Key });
@@ -167,7 +168,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
             : throw new CorruptRecordException($"Its file '{path}' is missing.");
         var name = $"{description.Store}-{description.Place}";
         RequireNewest(path, name);
-        _counter = Memory is null ? null : new RollbackCounter(_files, Memory, name, TimeProvider.System);
+        _counter = new RollbackCounter(_files, Memory, name, TimeProvider.System, path);
         _votes.IndexShortRecords();
         _votes.DeleteSweepNotes();
         return _votes;

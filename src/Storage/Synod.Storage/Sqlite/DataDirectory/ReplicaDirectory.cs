@@ -28,6 +28,8 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
     private readonly BufferedVotes _votes;
     private readonly Lock _lock = new();
 
+    private RollbackCounter? _counter;
+
     // Replaced under _lock.
     private volatile Discrepancy[] _evidence;
 
@@ -99,6 +101,24 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
         }
     }
 
+    /// <summary>Begins to note the directory's progress, so that a later start notices an older state.</summary>
+    /// <param name="cosigns">True for a witness, which must not forget what it has cosigned.</param>
+    /// <param name="acceptCopy">The operator's <see cref="SynodOptions.AcceptCopy"/>.</param>
+    /// <exception cref="StoreDirectoryException">The directory of a witness is a copy, or was set back.</exception>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public void Watch(bool cosigns, string? acceptCopy)
+    {
+        var files = StoreFiles.In(Store.Root);
+        var memory = cosigns ? KeyMemory.Of(files.SigningKey, files.Root) : null;
+        if (cosigns && (CopyCheck.IsCopy(files) || (memory is not null && RollbackCounter.IsSetBack(files, memory, Store.StoreId))))
+        {
+            AcceptMove(files, CopyCode.Of(files, memory), acceptCopy);
+        }
+
+        memory?.Remember(Store.StoreId, Store.Origin, Store.Signer);
+        _counter = new RollbackCounter(files, memory, Store.StoreId, TimeProvider.System);
+    }
+
     /// <summary>The ports of a read replica on this directory.</summary>
     public ReplicaPorts PortsFor(IReadOnlyList<IBlockSource> sources, TimeProvider time) =>
         new(sources, _votes, Store.Index, this, Store.Signer, new CryptographicEntropy(), time)
@@ -150,6 +170,7 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
         using var held = DirectoryLock.Take(files.Lock);
         (StoreManifest.Read(files.Manifest)! with { Origin = origin }).In(timeline).Write(files.Manifest);
         CopyCheck.Accept(files, files.OwnVotes);
+        RollbackCounter.Overtake(files, TimeProvider.System);
         Directory.Delete(Folder, recursive: true);
         DurableFile.SyncDirectory(Store.Root);
     }
@@ -207,7 +228,23 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
         // The index first: its last save may flush votes.
         await Store.Index.DisposeAsync();
         await Store.DisposeAsync();
+        if (_counter is not null)
+        {
+            await _counter.DisposeAsync();
+        }
+
         await _held.DisposeAsync();
+    }
+
+    private static void AcceptMove(StoreFiles files, string code, string? given)
+    {
+        StoreDirectoryException.ThrowIf(given == code ? null
+            : $"'{files.Root}' is a copy, or was set back, so this witness may have forgotten checkpoints that it has cosigned. "
+                + $"If the witness had stopped before the copy and has not run since, start with --accept-copy {code}. "
+                + "Otherwise serve it without --cosign, or name a new directory, which makes a new witness.");
+        using var held = DirectoryLock.Take(files.Lock);
+        CopyCheck.Accept(files, files.OwnVotes);
+        RollbackCounter.Overtake(files, TimeProvider.System);
     }
 
     private static string? ReadNote(string path)

@@ -29,6 +29,7 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
 
     private const string FormatName = "format";
     private const string CreationName = "created";
+    private const string StampName = "stamp";
     private const string Select = "SELECT value FROM meta WHERE name = ?1";
 
     /// <summary>The identity of a store's index.</summary>
@@ -92,6 +93,14 @@ internal sealed record FileIdentity(string StoreId, string Role, int Number, int
     /// <summary>Sets <see cref="CreationOf"/>, and returns the number of changed rows.</summary>
     public static int SetCreation(SqliteSession session, string line) =>
         session.Run("INSERT OR REPLACE INTO meta (name, value) VALUES (?1, ?2)", CreationName, line);
+
+    /// <summary>An acceptor's number of the <see cref="VoteStamps"/>; 0 if it has none.</summary>
+    public static long StampOf(SqliteSession session) =>
+        long.TryParse(Value(session, StampName), CultureInfo.InvariantCulture, out var stamp) ? stamp : 0;
+
+    /// <summary>Sets <see cref="StampOf"/>, and returns the number of changed rows.</summary>
+    public static int SetStamp(SqliteSession session, long stamp) =>
+        session.Run("INSERT OR REPLACE INTO meta (name, value) VALUES (?1, ?2)", StampName, stamp.ToString(CultureInfo.InvariantCulture));
 
     private static string? Value(SqliteSession session, string name)
     {
