@@ -99,21 +99,19 @@ func (l *Ledger) Journal(ctx context.Context, filter JournalFilter) iter.Seq2[Jo
 	return list(ctx, l.at("journal"), filter, func(p JournalPage) ([]JournalLine, string) { return p.Lines, p.Next })
 }
 
-// Events yields events until an error or the end of the context.
+// Events yields events until an error or the end of the context. Once the service has responded, it outlasts any outage.
 // Store the Cursor of the last one that you handled, and start After it: none is lost or repeated.
 func (l *Ledger) Events(ctx context.Context, filter EventFilter) iter.Seq2[LedgerEvent, error] {
 	return func(yield func(LedgerEvent, error) bool) {
 		query, policy := pageQueryOf(filter), l.transport.policy
 
-		// The first request does not wait: its repeat would move "now", and skip events.
+		// The first request does not wait: its repeat would move "now", and skip events. It may fail, so that a wrong address shows.
 		query.Set("wait", "0")
-		for {
-			page, err := get[EventPage](ctx, l.at("events").with(query))
-			if !yieldPage(yield, page.Events, err) {
-				return
-			}
+		page, err := get[EventPage](ctx, l.at("events").with(query))
+		for yieldPage(yield, page.Events, err) {
 			query.Set("after", page.Next)
 			query.Set("wait", strconv.Itoa(max(1, int(min(16, policy.AttemptTime.Seconds(), policy.TotalTime.Seconds())/2))))
+			page, err = getThroughOutage[EventPage](ctx, l.at("events").with(query))
 		}
 	}
 }

@@ -74,6 +74,19 @@ func call[T any](ctx context.Context, method string, r route, body any) (T, erro
 
 func get[T any](ctx context.Context, r route) (T, error) { return call[T](ctx, http.MethodGet, r, nil) }
 
+// getThroughOutage repeats a read through an outage of any length. The retry policy ends only each round of attempts.
+func getThroughOutage[T any](ctx context.Context, r route) (T, error) {
+	for {
+		model, err := get[T](ctx, r)
+		if !errors.Is(err, ErrUnavailable) || errors.Is(err, ErrInternalError) || ctx.Err() != nil {
+			return model, err
+		}
+
+		// If the context ends during the wait, the next read reports that.
+		sleep(ctx, r.transport.policy.MaxDelay)
+	}
+}
+
 // changeNewest reads a model, and sends the change that changeOf makes with its revision. If another change comes first, it begins again,
 // unless one of its own attempts may have been applied: it would then undo the other change.
 func changeNewest[T any](ctx context.Context, r route, stale Code, changeOf func(read T) any) (T, error) {

@@ -100,6 +100,16 @@ export default [{
     await gives(['events', 2, { after: first.cursor }], events.slice(1));
   },
 }, {
+  name: 'events outlast an outage, but not a refusal or a service that never responded',
+  async run({ connect, gives, fails, send }) {
+    const paying = exchange => send('POST', '/transactions', payment('during')).then(() => lose(exchange));
+    await connect({ attempts: 2 });
+    await gives(['events', 1, { after: 'now' }], [{ subject: 'during' }], [pass, paying, problem(503, { code: 'stopped' }), pass]);
+    await fails(['events', 1, { after: 'now' }], 'refused', [pass, problem(401)]);
+    await fails(['events', 1, { after: 'now' }], { code: 'internal-error' }, [pass, problem(500)]);
+    await fails(['events', 1, { after: 'now' }], 'unavailable', [problem(504), problem(504)]);
+  },
+}, {
   name: 'unknown fields and problems',
   async run({ gives, fails }) {
     await gives(['accounts.get', 'ada'], { balance: '0' }, [rewrite(text => text.replace(/"(balance|debits)":/g, '"novel":[{}],$&'))]);

@@ -111,16 +111,20 @@ export class Ledger {
     return this.route.at('journal').list('JournalPage', filter, page => page.lines);
   }
 
-  /** Events, without an end. Store the `cursor` of the last one that you handled, and start `after` it: none is lost or repeated. */
+  /**
+   * Events, without an end. Store the `cursor` of the last one that you handled, and start `after` it: none is lost or repeated.
+   * Once the service has responded, the loop outlasts any outage.
+   */
   async *events(filter: api.EventFilter = {}): AsyncGenerator<api.LedgerEvent, void> {
-    filter = plain('filter', filter);
+    const [route, query] = [this.route.at('events'), { limit: MAX_PAGE, ...plain('filter', filter) }];
+    const { attemptMs, totalMs } = route.transport.policy;
+    const wait = Math.max(1, Math.floor(Math.min(16_000, attemptMs, totalMs) / 2_000));
 
-    // The first request does not wait: its repeat would move `now`, and skip events.
-    for (let after = filter.after, wait = 0; ;) {
-      const page = await this.route.at('events').get('EventPage', { limit: MAX_PAGE, ...filter, after, wait });
+    // The first request does not wait: its repeat would move `now`, and skip events. It may fail, so that a wrong address shows.
+    let page = await route.get('EventPage', { ...query, wait: 0 });
+    for (;;) {
       yield* page.events;
-      const { attemptMs, totalMs } = this.route.transport.policy;
-      [after, wait] = [page.next, Math.max(1, Math.floor(Math.min(16_000, attemptMs, totalMs) / 2_000))];
+      page = await route.getThroughOutage('EventPage', { ...query, after: page.next, wait });
     }
   }
 }

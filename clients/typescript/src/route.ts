@@ -1,4 +1,5 @@
-import { Refused } from './errors.js';
+import { Refused, Unavailable } from './errors.js';
+import { within } from './retry.js';
 import type { Answers } from './shapes.js';
 import type { Answer, Transport } from './transport.js';
 import { decode, encode, plain, queryOf, segmentOf } from './wire.js';
@@ -35,6 +36,21 @@ export class Route {
 
   async get<Name extends keyof Answers>(name: Name, query?: object): Promise<Answers[Name]> {
     return decode(name, await this.text(query));
+  }
+
+  /** Repeats a read through an outage of any length. The retry policy ends only each round of attempts. */
+  async getThroughOutage<Name extends keyof Answers>(name: Name, query: object): Promise<Answers[Name]> {
+    for (;;) {
+      try {
+        return await this.get(name, query);
+      } catch (error) {
+        if (!(error instanceof Unavailable) || error.code === 'internal-error') {
+          throw error;
+        }
+      }
+
+      await within(new Promise(() => {}), this.transport.policy.maxDelayMs, this.signal);
+    }
   }
 
   async change<Name extends keyof Answers>(method: string, name: Name, body?: object): Promise<Answers[Name]> {

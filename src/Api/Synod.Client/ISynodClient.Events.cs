@@ -6,7 +6,7 @@ public partial interface ISynodClient
     /// <summary>Streams the events of a ledger, and waits for new ones.</summary>
     /// <remarks>
     /// Store the <see cref="LedgerEvent.Cursor"/> of the last event that you have handled, and pass it as <paramref name="after"/> next
-    /// time. No event is then lost or repeated. For a handler that survives outages, use <c>AddSynodEvents</c>.
+    /// time. No event is then lost or repeated. For a handler with retries and a health check, use <c>AddSynodEvents</c>.
     /// </remarks>
     /// <param name="after">
     /// The cursor to continue after; <see cref="SynodClient.Now"/> for new events only; <see cref="SynodClient.Start"/> or null for all
@@ -16,7 +16,8 @@ public partial interface ISynodClient
     /// <param name="types">Only events of these types; null for the default types of <see cref="EventQuery.Types"/>.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <returns>
-    /// An endless stream. It throws when it is cancelled, or when the service stays unavailable beyond the <see cref="RetryPolicy"/>.
+    /// An endless stream. Once the service has responded, it outlasts any outage. Only its first request ends with the
+    /// <see cref="RetryPolicy"/>. It throws when it is cancelled or refused.
     /// </returns>
     /// <exception cref="SynodProblemException">
     /// <see cref="ProblemCodes.HistoryLost"/>: the cursor belongs to lost history, or to another store. <see cref="Problem.After"/> has the
@@ -37,7 +38,8 @@ public partial interface ISynodClient
     /// <param name="query">The filter.</param>
     /// <param name="cancellationToken">Ends the stream.</param>
     /// <returns>
-    /// An endless stream. It throws when it is cancelled, or when the service stays unavailable beyond the <see cref="RetryPolicy"/>.
+    /// An endless stream. Once the service has responded, it outlasts any outage. Only its first request ends with the
+    /// <see cref="RetryPolicy"/>. It throws when it is cancelled or refused.
     /// </returns>
     /// <exception cref="SynodProblemException">
     /// <see cref="ProblemCodes.HistoryLost"/>: the cursor belongs to lost history, or to another store. <see cref="Problem.After"/> has the

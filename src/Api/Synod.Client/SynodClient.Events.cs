@@ -23,7 +23,7 @@ public sealed partial class SynodClient : IEventPages
     public async IAsyncEnumerable<LedgerEvent> WatchAsync(
         LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (var page in WatchPagesAsync(ledger, after, query, waits: true, cancellationToken))
+        await foreach (var page in WatchPagesAsync(ledger, after, query, cancellationToken))
         {
             foreach (var happened in page.Events)
             {
@@ -32,17 +32,29 @@ public sealed partial class SynodClient : IEventPages
         }
     }
 
-    async Task<EventSlice> IEventPages.ReadEventsAsync(
-        LedgerName ledger, string after, EventQuery query, CancellationToken cancellationToken)
+    Task<EventSlice> IEventPages.ReadEventsAsync(LedgerName ledger, string after, EventQuery query, CancellationToken cancellationToken) =>
+        ReadEventPageAsync(ledger, after, query, waits: false, cancellationToken);
+
+    /// <summary>Streams pages of events, empty ones too. After the first page, it outlasts outages.</summary>
+    internal async IAsyncEnumerable<EventSlice> WatchPagesAsync(
+        LedgerName ledger, string? after, EventQuery query, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        await using var pages = WatchPagesAsync(ledger, after, query, false, cancellationToken).GetAsyncEnumerator(cancellationToken);
-        await pages.MoveNextAsync();
-        return pages.Current;
+        // The first request does not wait: its repeat would move "now", and skip events. It may fail, so that a wrong address shows.
+        var page = await ReadEventPageAsync(ledger, after, query, waits: false, cancellationToken);
+        while (true)
+        {
+            yield return page;
+            var next = page.Next;
+            page = await Outages.OutlastAsync(
+                () => ReadEventPageAsync(ledger, next, query, waits: true, cancellationToken),
+                failure => !query.EndsAtOutage && Outages.IsOfService(failure), _options, cancellationToken);
+        }
     }
 
-    /// <summary>Streams pages of events, empty ones too.</summary>
-    internal async IAsyncEnumerable<EventSlice> WatchPagesAsync(
-        LedgerName ledger, string? after, EventQuery query, bool waits, [EnumeratorCancellation] CancellationToken cancellationToken)
+    /// <summary>Reads one page of events.</summary>
+    /// <param name="waits">True to wait some seconds for an event if there is none.</param>
+    internal Task<EventSlice> ReadEventPageAsync(
+        LedgerName ledger, string? after, EventQuery query, bool waits, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(query.Prefix);
@@ -57,14 +69,10 @@ public sealed partial class SynodClient : IEventPages
             query.Crosses is { } limit ? Query("crosses", limit.ToString(CultureInfo.InvariantCulture)) : "",
             PageSizeQuery(MaxPage),
             Query("wait", wait.ToString(CultureInfo.InvariantCulture)),
+            after is null ? "" : Query("after", after),
         ];
-        while (true)
-        {
-            var path = WithQuery(ApiPath.Ledger(ledger) + "/events", [.. parameters, after is null ? "" : Query("after", after)]);
-            var page = await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
-            yield return page;
-            after = page.Next;
-        }
+        var path = WithQuery(ApiPath.Ledger(ledger) + "/events", parameters);
+        return _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
     }
 
     /// <inheritdoc/>

@@ -47,7 +47,7 @@ internal static class MirrorCommand
     {
         var ledger = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
         var mirrored = await database.OpenAsync(ledger.Shards, TypedDate.CalendarOf(ledger), session.Cancel);
-        var feed = new LedgerFeed(session.Client, ledger, mirrored, session.Cancel);
+        var feed = new LedgerFeed(once ? session.Client : session.CreateEndlessClient(), ledger, mirrored, session.Cancel);
         if (OlderRows.BlocksIn(mirrored) is > 0 and var older)
         {
             await session.Output.WithProgressAsync(

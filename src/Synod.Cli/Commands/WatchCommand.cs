@@ -32,7 +32,8 @@ internal static class WatchCommand
             var progress = session.Host.IsInteractive && cursor != SynodClient.Now
                 ? new WatchProgress(session.Ledger, cursor, session.Host.Clock, session.Output.Note, FindEndAsync)
                 : null;
-            await foreach (var page in session.Client.WatchPagesAsync(session.Ledger, cursor, query, waits: true, session.Cancel))
+            session.ReportOutages();
+            await foreach (var page in session.Client.WatchPagesAsync(session.Ledger, cursor, query, session.Cancel))
             {
                 foreach (var happened in page.Events)
                 {
@@ -48,8 +49,8 @@ internal static class WatchCommand
                 }
             }
 
-            async Task<string> FindEndAsync() => (await session.Client
-                .WatchPagesAsync(session.Ledger, SynodClient.Now, query, waits: false, session.Cancel).FirstAsync(session.Cancel)).Next;
+            async Task<string> FindEndAsync() =>
+                (await session.Client.ReadEventPageAsync(session.Ledger, SynodClient.Now, query, waits: false, session.Cancel)).Next;
         });
     }
 

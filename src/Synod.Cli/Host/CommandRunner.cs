@@ -135,6 +135,8 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
 {
     private readonly List<IAsyncDisposable?> _kept = [];
     private HttpClient? _http;
+    private SynodClientOptions? _clientOptions;
+    private bool _reportsOutages;
     private SynodClient? _client;
 
     public CliHost Host => options.Host;
@@ -193,11 +195,11 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
     /// <summary>A client of the service at its addresses; one service for each run of a command.</summary>
     public SynodClient ClientOf(IReadOnlyList<Uri> addresses, bool isWitnessed = false, WitnessPolicy? policy = null)
     {
-        var transport = new ConnectionNotice(addresses, Output) { InnerHandler = Host.Transport() };
+        var transport = new ConnectionNotice(addresses, Output, () => _reportsOutages) { InnerHandler = Host.Transport() };
 
         // The client has its own timeouts. HttpClient's would silently cut a long answer off.
         _http = new HttpClient(transport) { Timeout = System.Threading.Timeout.InfiniteTimeSpan };
-        return new SynodClient(_http, new SynodClientOptions
+        _clientOptions = new SynodClientOptions
         {
             Addresses = addresses,
             ApiKey = ApiKey,
@@ -205,7 +207,19 @@ internal sealed class CommandSession(CommonOptions options, ParseResult parsed, 
             Retry = Host.Retry with { TotalTime = Get(options.Timeout) },
             Witnessed = isWitnessed,
             Witnesses = policy,
-        });
+        };
+        return new SynodClient(_http, _clientOptions);
+    }
+
+    /// <summary>Reports each lost connection, for a command that runs until Ctrl-C and would otherwise wait in silence.</summary>
+    public void ReportOutages() => _reportsOutages = true;
+
+    /// <summary>A client that retries without a limit, on the connections of <see cref="Client"/>. Use that one first.</summary>
+    public SynodClient CreateEndlessClient()
+    {
+        ReportOutages();
+        var retry = Host.Retry with { MaxAttempts = int.MaxValue, TotalTime = TimeSpan.MaxValue };
+        return new SynodClient(_http!, _clientOptions! with { Retry = retry });
     }
 
     /// <summary>Warns of a file that was written for a service, if the service's user cannot read it.</summary>

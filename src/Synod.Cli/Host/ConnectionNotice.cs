@@ -1,11 +1,14 @@
 namespace Synod.Cli;
 
 /// <summary>Says at once that the service cannot be reached. The client keeps retrying, since a server may be starting.</summary>
-internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutput output) : DelegatingHandler
+/// <param name="reportsOutages">Returns true to say it once for each outage, and not only before the first response.</param>
+internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutput output, Func<bool> reportsOutages) : DelegatingHandler
 {
     private readonly HashSet<string> _untried = [.. addresses.Select(address => address.Authority)];
     private readonly Lock _lock = new();
     private volatile bool _hasConnected;
+
+    private bool IsReported => !_hasConnected || reportsOutages();
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
@@ -13,9 +16,14 @@ internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutp
         {
             var response = await base.SendAsync(request, cancellationToken);
             _hasConnected = true;
+            lock (_lock)
+            {
+                _untried.UnionWith(addresses.Select(address => address.Authority));
+            }
+
             return response;
         }
-        catch (HttpRequestException exception) when (!_hasConnected && AdviceOn(exception.HttpRequestError) is { } advice)
+        catch (HttpRequestException exception) when (IsReported && AdviceOn(exception.HttpRequestError) is { } advice)
         {
             lock (_lock)
             {

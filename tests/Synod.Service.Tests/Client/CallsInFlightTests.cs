@@ -103,7 +103,7 @@ public sealed class CallsInFlightTests : IDisposable
     public async Task Waiting_reads_take_no_place()
     {
         var client = NewClient(Options with { Witnessed = true });
-        _ = client.WatchAsync(Samples.Bank, null, new EventQuery()).GetAsyncEnumerator().MoveNextAsync().AsTask();
+        _ = client.ReadEventPageAsync(Samples.Bank, null, new EventQuery(), waits: true, CancellationToken.None);
         _ = client.ReadBalanceProofAsync(Samples.Bank, AccountId.Parse("cash"));
         await _service.NextAsync();
         await _service.NextAsync();

@@ -272,8 +272,44 @@ public class RequestTests
 
         Assert.Equal(["c1", "c2", "c4"], seen.Select(happened => happened.Cursor));
         Assert.Equal(TransactionId.Parse("t-4"), seen[2].Data.Transaction!.Id);
-        const string path = "/v1/ledgers/bank/events?prefix=sellers%3A&kind=pending-posted&kind=posted&limit=1000&wait=8&after=";
-        Assert.Equal([path + "now", path + "n2", path + "n3"], service.Requests.Select(request => request.Target));
+        const string path = "/v1/ledgers/bank/events?prefix=sellers%3A&kind=pending-posted&kind=posted&limit=1000&wait=";
+        Assert.Equal(
+            [path + "0&after=now", path + "8&after=n2", path + "8&after=n3"], service.Requests.Select(request => request.Target));
+    }
+
+    [Fact]
+    public async Task Events_outlast_an_outage_and_end_at_a_refusal()
+    {
+        using var service = new ScriptedService { Policy = new() { MaxAttempts = 1 } }
+            .Answers(200, """{"events":[],"next":"n1"}""")
+            .Breaks(HttpRequestError.ConnectionError)
+            .Refuses(503, ProblemCodes.Stopped)
+            .Answers(500, "<h1>A proxy</h1>")
+            .Answers(200, """{"events":[],"next":"n2"}""")
+            .Refuses(410, ProblemCodes.HistoryLost);
+
+        var events = service.Client().WatchAsync(Samples.Bank, SynodClient.Now);
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => service.RunAsync(events.FirstAsync().AsTask()));
+
+        Assert.Equal(410, refusal.Status);
+        Assert.Equal(["now", "n1", "n1", "n1", "n1", "n2"], service.Requests.Select(request => request.Target.Split("after=")[1]));
+    }
+
+    [Fact]
+    public async Task Events_of_an_address_that_never_responded_end_with_the_retries()
+    {
+        using var service = new ScriptedService { Policy = new() { MaxAttempts = 1 } }.Breaks(HttpRequestError.ConnectionError);
+
+        var events = service.Client().WatchAsync(Samples.Bank);
+
+        await Assert.ThrowsAsync<SynodUnavailableException>(() => service.RunAsync(events.FirstAsync().AsTask()));
+    }
+
+    [Fact]
+    public void An_API_key_loses_its_line_end_and_is_refused_with_one_inside()
+    {
+        Assert.Equal("synod_secret", new SynodClientOptions { ApiKey = "synod_secret\r\n" }.ApiKey);
+        Assert.Throws<ArgumentException>(() => new SynodClientOptions { ApiKey = "synod_\nsecret" });
     }
 
     [Fact]

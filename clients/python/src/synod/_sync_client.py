@@ -116,16 +116,21 @@ class Ledger:
         return self._route.at("journal").items(api.JournalPage, query, lambda page: page.lines)
 
     def events(self, **query: Unpack[api.EventFilter]) -> Iterator[api.LedgerEvent]:
-        """Events, without an end. Store the `cursor` of the last one that you handled, and start `after` it: none is lost or repeated."""
-        policy = self._route.transport.policy
+        """Events, without an end. Store the `cursor` of the last one that you handled, and start `after` it: none is lost or repeated.
 
-        # The first request does not wait: its repeat would move `now`, and skip events.
+        Once the service has responded, the loop outlasts any outage.
+        """
+        route = self._route.at("events")
+        policy = route.transport.policy
+
+        # The first request does not wait: its repeat would move `now`, and skip events. It may fail, so that a wrong address shows.
         parameters = {"limit": MAX_PAGE, **query, "wait": 0}
+        page = route.get(api.EventPage, parameters)
         while True:
-            page = self._route.at("events").get(api.EventPage, parameters)
             for event in page.events:
                 yield event
             parameters.update(after=page.next, wait=max(1, int(min(16, policy.attempt_time, policy.total_time) / 2)))
+            page = route.get_through_outage(api.EventPage, parameters)
 
 
 class Accounts:

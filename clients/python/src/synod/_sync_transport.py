@@ -17,7 +17,7 @@ from ._leaders import Leaders, ledger_of
 from ._retry import Attempt, RetryPolicy, Schedule, as_unknown, delay_of, is_transient
 from ._servers import Servers
 from ._wire import decode, encode, query_of, segment_of
-from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, Refused, RequestError
+from .errors import ItemsFailed, OutcomeUnknown, ProtocolError, Refused, RequestError, Unavailable
 from .models import Account, BatchRequest, BatchResults, ItemResult, Transaction
 
 MAX_PAGE = 1_000
@@ -147,6 +147,16 @@ class Route:
 
     def get(self, model: type[T], query: Mapping[str, object] | None = None) -> T:
         return decode(model, self.read(query))
+
+    def get_through_outage(self, model: type[T], query: Mapping[str, object]) -> T:
+        """Repeats a read through an outage of any length. The retry policy ends only each round of attempts."""
+        while True:
+            try:
+                return self.get(model, query)
+            except Unavailable as error:
+                if error.code == "internal-error":
+                    raise
+            sleep(self.transport.policy.max_delay)
 
     def change(self, method: str, model: type[T], body: object = None) -> T:
         attempt = self.send(method, body)

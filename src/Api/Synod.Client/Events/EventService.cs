@@ -78,7 +78,6 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
     private async Task FollowAsync(bool isRetry, Action<string> handled, CancellationToken stop)
     {
         var ledger = subscription.Ledger;
-        var options = subscription.Options;
         _step = Step.ReadingPosition;
         var position = await ReadPositionAsync(stop);
 
@@ -102,7 +101,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
         }
 
         subscription.Progress.Reach(start ?? SynodClient.Start);
-        await foreach (var happened in client.WatchAsync(ledger, start, options.Prefix, options.Types, stop))
+        var query = subscription.Progress.Query with { EndsAtOutage = true };
+        await foreach (var happened in client.WatchAsync(ledger, start, query, stop))
         {
             stop.ThrowIfCancellationRequested();
             _unfinished = happened with { PreviousCursor = previous };

@@ -114,6 +114,9 @@ public sealed record EventQuery
     /// </summary>
     [JsonConverter(typeof(SignedAmountConverter))]
     public BigInteger? Crosses { get; init; }
+
+    /// <summary>True for a reader that reports an outage and resumes by itself. Its stream throws once the retries are used up.</summary>
+    internal bool EndsAtOutage { get; init; }
 }
 
 /// <summary>The subject of an event: an account, a transaction or a debit limit.</summary>

@@ -113,20 +113,24 @@ internal sealed partial class EmbeddedClient
         ArgumentNullException.ThrowIfNull(query);
         var cursors = new ListCursor(ledger, "events");
         var start = FirstEvent(cursors, after);
-        var filter = FilterOf(query);
+
+        // The first read does not wait: its repeat would move "now", and skip events.
+        var read = new ReadEvents(FilterOf(query), start, SynodClient.MaxPage);
+        var page = await ReadAsync();
         while (true)
         {
-            var page = await AskAsync(
-                CallKind.Unlimited,
-                call => cursors.NameLossAsync(call.AskAsync(ledger, new ReadEvents(filter, start, SynodClient.MaxPage, EventTimeout))),
-                cancellationToken);
             foreach (var happened in ResponseMapper.EventsOf(page, ledger, cursors))
             {
                 yield return happened;
             }
 
-            start = page.Next;
+            read = read with { From = page.Next, Wait = EventTimeout };
+            page = await Outages.OutlastAsync(
+                ReadAsync, failure => !query.EndsAtOutage && ClientExceptions.IsPassing(failure), options, cancellationToken);
         }
+
+        Task<EventPage> ReadAsync() =>
+            AskAsync(CallKind.Unlimited, call => cursors.NameLossAsync(call.AskAsync(ledger, read)), cancellationToken);
     }
 
     async Task<EventSlice> IEventPages.ReadEventsAsync(

@@ -14,7 +14,7 @@ public sealed class SynodKey(string secret) : IOutgoingGrainCallFilter
     public Task Invoke(IOutgoingGrainCallContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        RequestContext.Set(ContextName, secret.Trim());
+        RequestContext.Set(ContextName, secret?.Trim()!);
         return context.Invoke();
     }
 }

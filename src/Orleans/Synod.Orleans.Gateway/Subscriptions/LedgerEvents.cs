@@ -24,7 +24,7 @@ internal sealed class LedgerEvents(SynodClient client, LedgerName ledger, EventQ
     /// <param name="waits">True to wait some seconds for an event if there is none.</param>
     public async Task<EventSlice> ReadPageAsync(string cursor, bool waits, CancellationToken stop)
     {
-        var page = await client.WatchPagesAsync(ledger, cursor, query, waits, stop).FirstAsync(stop);
+        var page = await client.ReadEventPageAsync(ledger, cursor, query, waits, stop);
 
         // An event that is lost in the known history, and yet was just read, shows that there was a recovery since.
         if (_mayReadLedger && page.Events.Any(happened => _history?.HasLost(happened.Id) != false))
@@ -40,7 +40,7 @@ internal sealed class LedgerEvents(SynodClient client, LedgerName ledger, EventQ
     {
         try
         {
-            await client.WatchPagesAsync(ledger, cursor, query, waits: false, stop).FirstAsync(stop);
+            await client.ReadEventPageAsync(ledger, cursor, query, waits: false, stop);
             return null;
         }
         catch (SynodProblemException e) when (e.Status is 404 or 410)
