@@ -5,6 +5,10 @@ using Synod.Orleans.AzureTables;
 namespace Synod.Silo;
 
 /// <summary>Reminders in a table of PostgreSQL. Orleans' provider would need scripts that its package does not contain.</summary>
+/// <remarks>
+/// Times travel as a <see cref="DateTimeOffset"/>. An application can set <c>Npgsql.EnableLegacyTimestampBehavior</c> for its process,
+/// and Npgsql then takes a <see cref="DateTime"/> for local time.
+/// </remarks>
 /// <param name="table">The quoted name of a table with the <see cref="Columns"/>.</param>
 internal sealed class PostgresReminderTable(NpgsqlDataSource database, string table, string serviceId) : IReminderTable
 {
@@ -38,7 +42,7 @@ internal sealed class PostgresReminderTable(NpgsqlDataSource database, string ta
             [
                 serviceId, .. AddressOf(entry.GrainId, entry.ReminderName), entry.GrainId.Type.AsSpan().ToArray(),
                 entry.GrainId.Key.AsSpan().ToArray(), Encoding.UTF8.GetBytes(entry.ReminderName),
-                DateTime.SpecifyKind(entry.StartAt, DateTimeKind.Utc), entry.Period, etag,
+                new DateTimeOffset(entry.StartAt.Ticks, TimeSpan.Zero), entry.Period, etag,
             ]);
         return etag;
     }
@@ -59,7 +63,7 @@ internal sealed class PostgresReminderTable(NpgsqlDataSource database, string ta
         {
             GrainId = GrainId.Create(new GrainType(row.GetFieldValue<byte[]>(0)), new IdSpan(row.GetFieldValue<byte[]>(1))),
             ReminderName = Encoding.UTF8.GetString(row.GetFieldValue<byte[]>(2)),
-            StartAt = row.GetDateTime(3),
+            StartAt = row.GetFieldValue<DateTimeOffset>(3).UtcDateTime,
             Period = row.GetTimeSpan(4),
             ETag = row.GetString(5),
         });
