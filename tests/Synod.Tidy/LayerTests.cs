@@ -38,7 +38,7 @@ public class LayerTests
         ["Synod.Orleans"] =
         [
             "Grains/Ports", "Grains/Placement", "Grains/Access", "Grains/Slots", "Grains/Failover", "Grains/Shards", "Grains/Silos",
-            "Grains/Ledgers", "Grains/.", ".",
+            "Grains/Ledgers", "Grains/.", "GrainStorage", ".",
         ],
         ["Synod.Import"] = [".", "Words", "Reading", "Mapping", "Running", "Suggesting", "Reconciling", "Previewing", "Http"],
         ["Synod.Gateway"] =

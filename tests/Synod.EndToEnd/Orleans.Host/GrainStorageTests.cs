@@ -6,7 +6,7 @@ using Orleans.Serialization.Serializers;
 using Orleans.Storage;
 using Orleans.TestingHost;
 using Synod.Engine.Ports;
-using Synod.Orleans.AzureTables;
+using Synod.Orleans;
 using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using static Synod.Silo.Tests.GrainBackend;

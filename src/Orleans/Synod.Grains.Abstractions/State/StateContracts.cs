@@ -28,6 +28,9 @@ internal sealed class StateContracts : DefaultContractResolver
         NamingStrategy = (theirs as DefaultContractResolver)?.NamingStrategy;
     }
 
+    /// <summary>True for one of Synod's types that cannot hold a type of the application.</summary>
+    public static bool IsModel(Type type) => Own.Contains(type.Assembly) && !type.IsGenericType && !type.IsArray;
+
     public override JsonContract ResolveContract(Type type) =>
         _theirs is null || IsOurs(type) ? base.ResolveContract(type) : _theirs.ResolveContract(type);
 

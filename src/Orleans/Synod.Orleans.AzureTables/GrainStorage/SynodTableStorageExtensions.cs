@@ -6,6 +6,7 @@ using Orleans.Providers;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
+using Synod.Orleans;
 using Synod.Orleans.AzureTables;
 
 namespace Orleans.Hosting;
@@ -19,7 +20,10 @@ public static class SynodTableStorageExtensions
     /// Takes the place of Orleans' <c>AddAzureTableGrainStorageAsDefault</c>, which gives keys such as <c>a/b</c> and <c>a_b</c> one row.
     /// Here every grain has its own. It reads the rows of Orleans' provider, and the first grain that loads a shared row keeps it.
     /// </summary>
-    /// <remarks>It uses the <see cref="IGrainStorageSerializer"/> with the key <c>Default</c>, or else the one without a key.</remarks>
+    /// <remarks>
+    /// State is JSON, and comes back as it was saved, or its write fails. If the application has registered an
+    /// <see cref="IGrainStorageSerializer"/> with the key <c>Default</c> or without a key, that one is used instead.
+    /// </remarks>
     /// <param name="silo">The silo.</param>
     /// <param name="account">The table service.</param>
     /// <param name="tableName">The table, which the silo's start creates if it is missing.</param>
@@ -34,7 +38,7 @@ public static class SynodTableStorageExtensions
             new TableStateRows(
                 table, services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,
                 () => RowGrainStorage.AllowHashedRowAsync(services)),
-            services.GetKeyedService<IGrainStorageSerializer>(Default) ?? services.GetRequiredService<IGrainStorageSerializer>(),
+            services.GetKeyedService<IGrainStorageSerializer>(Default) ?? StateSerializer.Choose(silo.Services, services),
             services.GetRequiredService<IActivatorProvider>()));
         return silo;
     }

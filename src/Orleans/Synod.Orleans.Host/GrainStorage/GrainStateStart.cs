@@ -4,7 +4,7 @@ using Orleans.Providers;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
-using Synod.Orleans.AzureTables;
+using Synod.Orleans;
 using Synod.Storage.Tables;
 
 namespace Synod.Silo;
@@ -21,7 +21,7 @@ internal static class GrainStateStart
             place.OpenRows(
                 services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,
                 () => RowGrainStorage.AllowHashedRowAsync(services)),
-            SerializerOf(place, services), services.GetRequiredService<IActivatorProvider>()));
+            SerializerOf(place, silo.Services, services), services.GetRequiredService<IActivatorProvider>()));
         if (!silo.Services.Any(service => service.ServiceType == typeof(IReminderTable)))
         {
             place.AddReminders(silo);
@@ -98,7 +98,7 @@ internal static class GrainStateStart
             + "Unless it has the service's current state, correct --grain-storage.";
 
     // Orleans' provider for tables prefers a serializer with the storage's name, so rows that it wrote may have that one's format.
-    private static IGrainStorageSerializer SerializerOf(IGrainStateStore place, IServiceProvider services) =>
+    private static IGrainStorageSerializer SerializerOf(IGrainStateStore place, IServiceCollection registered, IServiceProvider services) =>
         (place is TableGrainState ? services.GetKeyedService<IGrainStorageSerializer>(Default) : null)
-        ?? services.GetRequiredService<IGrainStorageSerializer>();
+        ?? StateSerializer.Choose(registered, services);
 }

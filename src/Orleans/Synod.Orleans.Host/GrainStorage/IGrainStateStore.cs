@@ -1,4 +1,4 @@
-using Synod.Orleans.AzureTables;
+using Synod.Orleans;
 using Synod.Storage.Postgres;
 
 namespace Synod.Silo;

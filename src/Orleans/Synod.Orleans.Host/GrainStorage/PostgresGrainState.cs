@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Options;
 using Npgsql;
 using Orleans.Configuration;
-using Synod.Orleans.AzureTables;
+using Synod.Orleans;
 using Synod.Storage.Postgres;
 
 namespace Synod.Silo;

@@ -1,6 +1,6 @@
 using System.Text;
 using Npgsql;
-using Synod.Orleans.AzureTables;
+using Synod.Orleans;
 
 namespace Synod.Silo;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Azure;
 using Azure.Data.Tables;
+using Synod.Orleans;
 using Synod.Orleans.AzureTables;
 
 namespace Synod.Silo;

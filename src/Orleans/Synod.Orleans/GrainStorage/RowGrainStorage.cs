@@ -1,10 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
-using Synod.Engine.Hosts;
-using Synod.Ledger;
 
-namespace Synod.Orleans.AzureTables;
+namespace Synod.Orleans;
 
 /// <summary>A grain storage with one row for each state. Every write is conditional on the ETag that was read.</summary>
 internal sealed class RowGrainStorage(IStateRows rows, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
@@ -18,10 +16,12 @@ internal sealed class RowGrainStorage(IStateRows rows, IGrainStorageSerializer s
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var row = await rows.ReadAsync(new StateKey(grainId, stateName));
-        var stored = row is { Data.Length: > 0 } ? serializer.Deserialize<T>(new BinaryData(row.Data)) : default;
-        grainState.State = row is not null && stored is not null ? stored : Create<T>();
+
+        // Orleans' provider for tables clears a state by leaving a row without data. The next write needs that row's ETag.
+        object? stored = row is { Data.Length: > 0 } ? serializer.Deserialize<T>(new BinaryData(row.Data)) : null;
+        grainState.State = stored is T state ? state : Create<T>();
         grainState.ETag = row?.ETag;
-        grainState.RecordExists = row is not null;
+        grainState.RecordExists = stored is not null;
     }
 
     public async Task WriteStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)

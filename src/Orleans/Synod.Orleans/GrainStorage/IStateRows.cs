@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace Synod.Orleans.AzureTables;
+namespace Synod.Orleans;
 
 /// <summary>The states of one service's grains, as bytes. No two keys share a row, and every change is conditional.</summary>
 /// <remarks>A failure is an <see cref="OrleansException"/>: it reaches the grain's caller, which may lack the backend's types.</remarks>

@@ -1,0 +1,18 @@
+using System.Runtime.CompilerServices;
+using Newtonsoft.Json;
+
+namespace Synod.Orleans;
+
+/// <summary>A place for a value in grain state: a member, a constructor's parameter, an item, or the state itself.</summary>
+/// <param name="Type">The declared type.</param>
+/// <param name="Converter">The converter that an attribute gives this place.</param>
+/// <param name="ItemConverter">The converter that an attribute gives the items of a collection in this place.</param>
+internal readonly record struct StateSlot(Type Type, JsonConverter? Converter = null, JsonConverter? ItemConverter = null)
+{
+    public bool AllowsNull => !Type.IsValueType || Nullable.GetUnderlyingType(Type) is not null;
+
+    public object? Default => AllowsNull ? null : RuntimeHelpers.GetUninitializedObject(Type);
+
+    /// <summary>Compares bits, so that <c>0.00m</c> keeps its scale.</summary>
+    public bool IsDefault(object? value) => RuntimeHelpers.Equals(value, Default);
+}

@@ -1,0 +1,122 @@
+using System.Collections.ObjectModel;
+using System.Runtime.Serialization;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Converters;
+using Newtonsoft.Json.Linq;
+
+namespace Synod.Orleans.Tests.States;
+
+[GenerateSerializer]
+internal sealed class Holder<T>
+{
+    [Id(0)]
+    public T? Value { get; set; }
+}
+
+[GenerateSerializer]
+internal sealed class Node
+{
+    [Id(0)]
+    private Node? _favourite;
+
+    [Id(1)]
+    public Node? Parent { get; set; }
+
+    [Id(2)]
+    public List<Node> Children { get; set; } = [];
+
+    public Node? Favourite() => _favourite;
+
+    public void Favour(Node node) => _favourite = node;
+}
+
+[GenerateSerializer]
+internal sealed class WithSharedInitialValues
+{
+    public static readonly List<string> Welcome = ["welcome"];
+    public static readonly ByCard Card = new();
+
+    [Id(0)]
+    public List<string> Tags { get; set; } = Welcome;
+
+    [Id(1)]
+    public ByCard Payment { get; set; } = Card;
+}
+
+[GenerateSerializer]
+internal sealed class Wired
+{
+    [Id(0)]
+    private readonly List<int> _items = [];
+
+    public Wired() => Items = _items.AsReadOnly();
+
+    public ReadOnlyCollection<int> Items { get; }
+
+    public int Last => _items[^1];
+
+    public void Add(int item) => _items.Add(item);
+}
+
+[GenerateSerializer]
+internal sealed class InCents
+{
+    [Id(0)]
+    private decimal _owed;
+
+    public decimal Owed => _owed / 100;
+
+    public void Add(decimal cents) => _owed += cents;
+}
+
+[GenerateSerializer]
+internal sealed class Annotated
+{
+    [Id(0), JsonProperty("n")]
+    public int Number { get; set; } = 1;
+
+    [Id(1), JsonConverter(typeof(StringEnumConverter))]
+    public Tier Tier { get; set; } = Tier.Gold;
+
+    [Id(2), JsonIgnore]
+    public string? Secret { get; set; }
+
+    [Id(3)]
+    public int Loads { get; set; }
+
+    [JsonExtensionData]
+    public Dictionary<string, JToken> Rest { get; } = [];
+
+    [OnDeserialized]
+    internal void Count(StreamingContext context) => Loads++;
+}
+
+[GenerateSerializer]
+internal sealed class OwnedList : List<int>
+{
+    [Id(0)]
+    public string? Owner { get; set; }
+}
+
+[GenerateSerializer]
+internal sealed record Order(int Number, IGrainWithStringKey? Buyer);
+
+internal class Unmarked
+{
+    public int Number { get; set; } = 1;
+}
+
+internal sealed class MoreUnmarked : Unmarked;
+
+internal sealed class Opaque
+{
+    private int _count;
+
+    public Opaque Add()
+    {
+        _count++;
+        return this;
+    }
+
+    public override string ToString() => $"{_count}";
+}
