@@ -13,7 +13,9 @@ namespace Synod.Server;
 /// <param name="source">The source's address and key.</param>
 /// <param name="own">Where the read replica listens; null if that is not an http address.</param>
 /// <param name="inherited">Learns whether the source admits the replica.</param>
-internal sealed class HttpBlockSource(HttpClient http, FollowedService source, string? own, InheritedLock inherited) : IBlockSource
+/// <param name="registration">Learns whether the source has registered the replica.</param>
+internal sealed class HttpBlockSource(
+    HttpClient http, FollowedService source, string? own, InheritedLock inherited, ReplicaRegistration registration) : IBlockSource
 {
     // A full page, its last block, and room for the checkpoints.
     private const int MaxPage = 8 << 20;
@@ -128,6 +130,7 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, end.Token);
             await answer.Content.LoadIntoBufferAsync(longest, end.Token);
             var body = await answer.Content.ReadAsByteArrayAsync(end.Token);
+            await NoteRegistrationAsync(answer);
             await NoteAccessAsync(path, answer, body);
             return (answer.StatusCode, body);
         }
@@ -141,13 +144,29 @@ internal sealed class HttpBlockSource(HttpClient http, FollowedService source, s
         }
     }
 
+    private async Task NoteRegistrationAsync(HttpResponseMessage answer)
+    {
+        try
+        {
+            if (answer.Headers.Contains(ReplicaEndpoints.UnregisteredHeader))
+            {
+                _isUnregistered = true;
+                await registration.NoteDeclinedAsync();
+            }
+            else if (answer.Headers.TryGetValues(ReplicaEndpoints.RegisteredHeader, out var addresses)
+                && Uri.TryCreate(Uri.UnescapeDataString(addresses.First()), UriKind.Absolute, out var polled))
+            {
+                await registration.NoteRegisteredAsync(source.Url, polled);
+            }
+        }
+        catch (StoreException e)
+        {
+            throw new SourceException($"The replica cannot record whether it is registered: {e.Message}", e);
+        }
+    }
+
     private async Task NoteAccessAsync(string path, HttpResponseMessage answer, byte[] body)
     {
-        if (answer.Headers.Contains(ReplicaEndpoints.UnregisteredHeader))
-        {
-            _isUnregistered = true;
-        }
-
         // Only a ledger's own routes count, since an application may answer every unknown path with a page of its own.
         var isAdmitted = answer.IsSuccessStatusCode && path.StartsWith("ledgers/", StringComparison.Ordinal);
 

@@ -31,7 +31,8 @@ internal sealed class ReplicaHost : IAsyncDisposable
     {
         _directory = directory;
         _lock = new InheritedLock(access, directory, options.Follows);
-        _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own, _lock))];
+        var registration = new ReplicaRegistration(directory, own);
+        _sources = [.. options.Follows.Select(source => new HttpBlockSource(_http, source, own, _lock, registration))];
         _monitor = new StoreMonitor(
             () => DiskUsage.Measure(Store.Index, [Store.Root]), BackupNote, options.WarnAt, TimeProvider.System,
             logs.CreateLogger<ReadReplica>(), () => [.. _sources.Select(source => source.Warning).OfType<string>()]);

@@ -43,13 +43,18 @@ internal static class PromoteCommand
             Description = "Accept that API keys which were revoked after a server's directory was copied work again. "
                 + "Required with --after-loss if that directory has keys.",
         };
+        var stopped = new Option<bool>("--source-stopped")
+        {
+            Description = "Declare that the original service is shut down, and will not start again. "
+                + "Required with --after-loss if the promoted read replica cannot fence it.",
+        };
 
         // A promotion needs no format above the lowest limit, so the option is accepted without effect.
         var maxFormat = FormatOptions.MaxFormat("Do not raise the store's format above this.");
         maxFormat.Hidden = true;
         var command = new Command("promote", "Promote a read replica to replace a service that is permanently gone.")
         {
-            data, key, lost, accept, maxFormat,
+            data, key, lost, accept, stopped, maxFormat,
         };
         var setback = new DataLossOptions();
         setback.AddTo(command);
@@ -69,7 +74,7 @@ internal static class PromoteCommand
             }
             else
             {
-                await PromoteFollowerAsync(session, setback, path, original);
+                await PromoteFollowerAsync(session, setback, path, original, session.Get(stopped));
             }
         });
     }
@@ -111,7 +116,8 @@ internal static class PromoteCommand
         }
     }
 
-    private static async Task PromoteFollowerAsync(CommandSession session, DataLossOptions setback, string path, string? original)
+    private static async Task PromoteFollowerAsync(
+        CommandSession session, DataLossOptions setback, string path, string? original, bool isSourceStopped)
     {
         if (!ReplicaDirectory.IsAt(path))
         {
@@ -135,6 +141,13 @@ internal static class PromoteCommand
             LedgerName[] kept = [.. follower.KeptDeleted, .. ending];
             var timeline = setback.Decide(session);
             var dangers = await FindDangersAsync(session, directory, kept);
+
+            // --nothing-lost already declares that the source was stopped.
+            if (timeline is not null && !isSourceStopped)
+            {
+                dangers.AddRange(CheckFencing(directory, hasKey: original is not null));
+            }
+
             setback.RefuseUnlessForced(session, [.. dangers, .. CheckUncopied(session, copied, isAfterLoss: timeline is not null)]);
 
             // The key of a consortium ledger is its member list, which is not a key of the store.
@@ -150,6 +163,24 @@ internal static class PromoteCommand
         Print(session, heads);
         session.Output.Note(access);
         DataLossOptions.Announce(session, begun);
+    }
+
+    /// <summary>A source stops by itself only if it polls the replica's address, and finds a change signed by its own key there.</summary>
+    private static (string Text, string Advice)[] CheckFencing(ReplicaDirectory directory, bool hasKey)
+    {
+        if (hasKey && directory.IsPolled)
+        {
+            return [];
+        }
+
+        var reason = hasKey
+            ? "The source has not confirmed that it polls this replica, which takes a key that may follow and a reachable address."
+            : "Without the source's signing key, the promoted server cannot prove that it replaces the source.";
+        return
+        [
+            ($"{reason} So a source that runs, or starts again, would acknowledge writes that are lost.",
+                "Make sure that the source stays shut down, and confirm that with --source-stopped."),
+        ];
     }
 
     /// <summary>A shard without a block starts again. That is a danger under its old origin, and a warning in a new timeline.</summary>

@@ -61,7 +61,7 @@ public sealed class SleepingBackupTests : IDisposable
         await CopyBankAsync();
         Execute(_files["copy"], "DELETE FROM slot WHERE ledger = 'bank'");
         DamagedStore.ForgetIndex(_files["copy"]);
-        var promote = $"promote --data {_files["copy"]} --lost";
+        var promote = $"promote --data {_files["copy"]} --lost --source-stopped";
 
         await Following.AssertRefusedAsync(promote, "Give either --after-loss or --nothing-lost.", ExitCode.Usage);
         await Following.AssertRefusedAsync($"{promote} --nothing-lost", "bank/0. Let the replica catch up", ExitCode.Refused);
@@ -106,7 +106,7 @@ public sealed class SleepingBackupTests : IDisposable
             await Following.CaughtUpAsync(replica.Url, source.Url);
         }
 
-        var promotion = await CliRun.Of($"promote --data {_files["copy"]} --lost --after-loss");
+        var promotion = await CliRun.Of($"promote --data {_files["copy"]} --lost --after-loss --source-stopped");
 
         Assert.True(promotion.Code == ExitCode.Ok, promotion.ToString());
         await using var copy = SqliteStoreReader.Open(_files["copy"]);

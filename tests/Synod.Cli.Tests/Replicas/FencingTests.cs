@@ -171,7 +171,7 @@ public sealed class FencingTests : IDisposable
     public async Task A_promotion_without_the_key_is_a_warning_at_the_old_service(string option)
     {
         await (await BeginAsync()).DisposeAsync();
-        await RunAsync("", $"promote --data {Copy} --lost {option}");
+        await RunAsync("", $"promote --data {Copy} --lost --source-stopped {option}");
         await using var promoted = await RunningServer.StartAsync(new ServerOptions(Copy, _follower));
 
         await using var old = await ServeAsync(_scratch.Data);

@@ -12,7 +12,7 @@ public sealed class InheritedLockTests : IDisposable
 
     private string Copy => _scratch["copy"];
 
-    private string Promote => $"promote --data {Copy} --lost --after-loss";
+    private string Promote => $"promote --data {Copy} --lost --after-loss --source-stopped";
 
     public void Dispose() => _scratch.Dispose();
 

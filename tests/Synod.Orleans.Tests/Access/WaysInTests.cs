@@ -80,7 +80,7 @@ public sealed class WaysInTests : IDisposable
             await replica.StopAsync();
         }
 
-        await OkAsync("promote", "--data", _scratch["replica"], "--lost", "--after-loss");
+        await OkAsync("promote", "--data", _scratch["replica"], "--lost", "--after-loss", "--source-stopped");
 
         await AssertLockedAsync(_scratch["replica"]);
     }

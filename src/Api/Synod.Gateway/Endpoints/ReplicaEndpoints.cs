@@ -12,6 +12,9 @@ public static class ReplicaEndpoints
     /// <summary>The header in which a read replica says where it listens.</summary>
     public const string AddressHeader = "Synod-Follower";
 
+    /// <summary>The header of a response to a read replica that is registered. It has the address that the service polls.</summary>
+    public const string RegisteredHeader = "Synod-Follower-Registered";
+
     /// <summary>The header of a response to a read replica that was not registered. It names the permission that its key lacks.</summary>
     public const string UnregisteredHeader = "Synod-Follower-Lacks";
 
@@ -99,7 +102,12 @@ public static class ReplicaEndpoints
     {
         if (call.Caller.May(Right.Follow, ledger))
         {
-            await call.NoteFollowerAsync(ledger, new NoteFollower(address), readsAll: call.Caller.May(Right.Follow, null));
+            var isNoted = await call.NoteFollowerAsync(ledger, new NoteFollower(address), readsAll: call.Caller.May(Right.Follow, null));
+            if (isNoted && !call.Options.IsFollower)
+            {
+                // Escaped, since a header is ASCII and a host name need not be.
+                call.Http.Response.Headers[RegisteredHeader] = Uri.EscapeDataString(address);
+            }
         }
         else if (ledger != LedgerName.Directory && !call.Options.IsFollower)
         {

@@ -59,6 +59,9 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
     /// <summary>True after <see cref="KeepDeletedAsync"/>.</summary>
     public bool KeepsDeleted => File.Exists(KeepDeletedFile);
 
+    /// <summary>True if a source polls this replica at an address that it can reach, and so would stop after a promotion.</summary>
+    public bool IsPolled => File.Exists(PolledFile);
+
     private string Folder => Path.Combine(Store.Root, FolderName);
 
     private string SourcesFile => Path.Combine(Folder, "sources");
@@ -66,6 +69,8 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
     private string KeepDeletedFile => Path.Combine(Folder, "keep-deleted");
 
     private string CatchingUpFile => Path.Combine(Folder, "catching-up");
+
+    private string PolledFile => Path.Combine(Folder, "polled");
 
     private string EvidenceFolder => Path.Combine(Store.Root, "evidence");
 
@@ -155,6 +160,12 @@ public sealed class ReplicaDirectory : IReplicaNotes, ICosignedNotes, IAsyncDisp
     public ValueTask NoteOpenSourceAsync() => MayHaveLockedSource(Store.Root)
         ? NoteFile.WriteAsync(Path.Combine(Folder, OpenSourceName), "A source has served this replica without an API key.\n")
         : default;
+
+    /// <summary>Sets <see cref="IsPolled"/>.</summary>
+    /// <exception cref="StoreException">The directory cannot be written.</exception>
+    public ValueTask KeepPolledAsync(bool isPolled) => isPolled
+        ? NoteFile.WriteAsync(PolledFile, "A source has registered this replica, and polls it for a promotion.\n")
+        : NoteFile.DeleteAsync(PolledFile);
 
     /// <summary>The sources of the read replica's last start.</summary>
     /// <exception cref="IOException">They cannot be read.</exception>
