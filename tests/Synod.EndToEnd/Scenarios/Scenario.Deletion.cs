@@ -6,6 +6,19 @@ namespace Synod.Scenarios;
 public partial class Scenario
 {
     [ContractFact]
+    public Task Only_a_forced_purge_drops_a_scheduled_payment() => RunAsync(Feature.Deletion | Feature.Rules, async bank =>
+    {
+        await bank.PayAsync("my:rent", 7, PostAt("2099-01-01")).Is(201);
+        await bank.PutAsync("deletion").Is(200);
+
+        await bank.PostAsync("purge").Refuses("409 ledger-conflict");
+        await bank.GetAsync("transactions/my:rent").Is(200, "status=pending");
+
+        await bank.PostAsync("purge?force=true").Is(202);
+        await bank.UntilAsync("deletion", deletion => deletion["state"] == "purged");
+    });
+
+    [ContractFact]
     public Task A_ledger_is_sealed_opened_again_and_purged() => RunAsync(Feature.Deletion, async bank =>
     {
         await bank.PayAsync("my:1", 7).Is(201);
