@@ -111,6 +111,7 @@ public sealed class KeyLogTests : IDisposable
         }
 
         Directory.Delete(_scratch.Data, recursive: true);
+        Directory.Delete(_scratch[".synod-state"], recursive: true);
         await (await ServeAsync()).DisposeAsync();
         _secret = await CreateAsync($"admin {Data}");
         await using var server = await ServeAsync();

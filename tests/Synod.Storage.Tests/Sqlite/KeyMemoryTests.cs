@@ -86,6 +86,21 @@ public sealed class KeyMemoryTests : StoreDirectoryTest
     }
 
     [Fact]
+    public async Task A_directory_that_replaces_a_lost_disk_is_not_set_back_once_it_has_an_acceptor()
+    {
+        await ServeAsync();
+        var (files, memory, time) = (StoreFiles.In(Root), KeyMemory.Of(Key), new FakeTimeProvider());
+        await new RollbackCounter(files, memory, "votes", time).DisposeAsync();
+        File.Delete(files.Count);
+        File.Move(files.Acceptor(1), Beside("acceptor"));
+
+        await using var counter = new RollbackCounter(files, memory, "votes", time);
+        File.Move(Beside("acceptor"), files.Acceptor(1));
+
+        Assert.False(RollbackCounter.IsSetBack(files, memory, "votes"));
+    }
+
+    [Fact]
     public async Task A_store_that_is_older_than_the_memory_is_refused_beside_its_successor()
     {
         await ServeAsync("example.com/ledgers");

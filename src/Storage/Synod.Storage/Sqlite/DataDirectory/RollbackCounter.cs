@@ -108,7 +108,8 @@ internal sealed class RollbackCounter : IAsyncDisposable
         try
         {
             // Counting at the empty mount point of a detached volume would make that volume look set back at its return.
-            if (_files.OwnVotes is [])
+            // A directory without votes does count: it replaces a lost disk, and is about to get an acceptor.
+            if (!File.Exists(_files.Manifest))
             {
                 return;
             }
