@@ -61,7 +61,8 @@ public static class StoreOptions
     /// <param name="earlier">All memories of an earlier store.</param>
     /// <param name="otherBooks">How to get a second store beside that one, as the end of a sentence.</param>
     public static string Lost(string place, IReadOnlyList<RememberedStore> earlier, string otherBooks) =>
-        $"There is no store in '{place}', but {string.Join(", and ", earlier)}. {SuccessorRule}. For other books, {otherBooks}. "
+        $"There is no store in '{place}', but {string.Join(", and ", earlier)}. {SuccessorRule}. "
+        + $"For other books, {otherBooks}, since each store needs a signing key of its own. "
         + "Mount the volume, or correct the location, to get the same books. "
         + "If the store is lost, run 'synod restore --replace --after-loss' with its backup. If it is gone, and you need none of its "
         + $"books and receipts, delete {string.Join(" and ", earlier.Select(one => $"'{one.Memory}'"))} to begin anew.";

@@ -7,15 +7,17 @@ internal static class StateFolder
     /// <param name="path">The full path of the directory or the file.</param>
     public static string? For(string path)
     {
-        var folder = Volumes.IsTemporary(path) ? InTemporaryFolder(path) : OfUser();
+        var folder = (Volumes.IsTemporary(path) ? InTemporaryFolder(path) : null) ?? OfUser();
         return folder is null || Volumes.IsWithin(path, folder) ? null : folder;
     }
 
     // The memory is then deleted with a test's folder, and never shared with another test.
-    private static string InTemporaryFolder(string path)
+    private static string? InTemporaryFolder(string path)
     {
-        var top = Path.GetRelativePath(Path.GetTempPath(), path).Split(Path.DirectorySeparatorChar)[0];
-        return Path.GetFullPath(Path.Combine(Path.GetTempPath(), top, ".synod-state"));
+        var name = Path.GetRelativePath(Path.GetTempPath(), path).Split(Path.DirectorySeparatorChar)[0];
+        var top = Path.GetFullPath(Path.Combine(Path.GetTempPath(), name));
+        var folder = Path.Combine(top, ".synod-state");
+        return Directory.Exists(folder) || Volumes.IsWritable(top) ? folder : null;
     }
 
     private static string? OfUser()
