@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 public sealed partial class LedgerShards
 {
     // A race may make a second gatherer, which is harmless.
-    private PaymentBatcher Gatherer => field ??= new(shards, SubmitInSlicesAsync, RunGroupAsync, options.MaxLonePayments);
+    private PaymentBatcher Gatherer => field ??= new(shards, SubmitInRoundsAsync, RunGroupAsync, options.MaxLonePayments);
 
     // Runs a group of payments as one batch. It can throw only before any payment has been sent to a shard.
     private async Task RunGroupAsync(WaitingPayment[] payments)

@@ -269,7 +269,8 @@ public sealed partial class LedgerShards(
         return results;
     }
 
-    // Sets hasWaited for each command that a prepared leg has blocked. Such a command loses its place in the order of its shard.
+    // Sets hasWaited for each command that a prepared leg has blocked, or that turns out to span shards. Such a command loses its place in
+    // the order of its shard.
     private async Task SubmitToAsync(
         IShard shard, List<int> indexes, IReadOnlyList<Command> commands, Validity validity, CommandResult[] results, bool[] hasWaited)
     {
@@ -281,7 +282,7 @@ public sealed partial class LedgerShards(
             var result = answers[i];
             if (result is CommandResult.Refused refused)
             {
-                hasWaited[index] = refused.Why.MayPass;
+                hasWaited[index] = refused.Why is { MayPass: true } or { Code: RefusalCode.CrossShard or RefusalCode.Undecided };
                 result = await ReconsiderAsync(shard, command, validity, refused);
                 _across.Follower.Follow(shard, [(command, result)]);
             }

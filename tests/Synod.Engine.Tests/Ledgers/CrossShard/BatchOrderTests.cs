@@ -6,6 +6,8 @@ namespace Synod.Engine.Tests;
 /// <summary>The lines of one batch, when they concern several shards.</summary>
 public class BatchOrderTests
 {
+    private static readonly TransactionId Order = TransactionId.Parse("order");
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -21,6 +23,76 @@ public class BatchOrderTests
         Assert.Equal(
             ["-10", .. Enumerable.Repeat("0", path.Length - 2), "10"],
             await bank.BalancesAsync(path));
+    }
+
+    [Theory]
+    [InlineData("refund", 0)]
+    [InlineData("refund", 2)]
+    [InlineData("post", 1)]
+    [InlineData("capture", 1)]
+    [InlineData("void", 1)]
+    public async Task Money_that_an_earlier_line_frees_can_be_spent_however_late_that_line_runs(string kind, int payeeShard)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var (command, wallet) = await ArrangeMoneyAsync(bank, kind);
+        bank.Shards[0].Before = step => ((step as DecideTransaction)?.Transaction ?? step).GetType() == command.GetType()
+            ? Simulated.PassAsync(TimeSpan.FromSeconds(1))
+            : Task.CompletedTask;
+
+        var results = await bank.Ledger.SubmitAsync([command, Pay("next", null, (wallet, On(payeeShard, 2), 10))], default);
+
+        Assert.Equal(["new", "new"], results.Select(Say));
+        Assert.Equal(["0", "10"], await bank.BalancesAsync(wallet, On(payeeShard, 2)));
+    }
+
+    [Theory]
+    [InlineData("refund")]
+    [InlineData("post")]
+    [InlineData("capture")]
+    [InlineData("void")]
+    public async Task A_refusal_is_not_final_if_the_line_that_frees_the_money_has_failed(string kind)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var (command, wallet) = await ArrangeMoneyAsync(bank, kind);
+        bank.Shards[0].Before = step => step is PostPending or CapturePending or VoidPending or DecideTransaction
+            ? throw new OutcomeUnknownException("Lost.")
+            : Task.CompletedTask;
+        bank.Shards[1].Before = step => step is PrepareTransaction ? throw new OutcomeUnknownException("Lost.") : Task.CompletedTask;
+        var neighbour = On(bank.Ledger.ShardOf(wallet).Key.Number, 2);
+
+        var results = await bank.Ledger.SubmitAsync([command, Pay("next", null, (wallet, neighbour, 10))], default);
+
+        Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
+    }
+
+    [Fact]
+    public async Task A_refund_can_return_money_that_an_earlier_line_brings()
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        await bank.SubmitAsync(Pay("order", null, (On(1, 0), On(1, 1), 10)));
+        await bank.SubmitAsync(Pay("payout", null, (On(1, 1), On(1, 0), 10)));
+
+        var results = await bank.Ledger.SubmitAsync(
+            [Pay("top-up", null, (On(0, 0), On(1, 1), 10)), new ReverseTransaction(TransactionId.Parse("refund"), Order)], default);
+
+        Assert.Equal(["new", "new"], results.Select(Say));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_bound_and_a_sweep_see_the_money_that_an_earlier_line_brings(bool isSweep)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var wallet = On(1, 1);
+        var next = isSweep
+            ? Pay("next", null, (wallet, On(1, 2), 0)) with { Formulas = new([new Formula(0, 1, 1, wallet, null)]) }
+            : Pay("next", null, (On(1, 0), wallet, 10)) with { Bounds = [new Bound(wallet, AtLeast: new Amount(20))] };
+
+        var results = await bank.Ledger.SubmitAsync([Pay("top-up", null, (On(0, 0), wallet, 10)), next], default);
+
+        Assert.Equal(["new", "new"], results.Select(Say));
+        Assert.Equal(isSweep ? "0" : "20", await bank.BalanceAsync(wallet));
     }
 
     [Theory]
@@ -131,5 +203,29 @@ public class BatchOrderTests
 
         Assert.IsType<CommandResult.Done>(results[0]);
         Assert.IsType<UnavailableException>(Assert.IsType<CommandResult.Failed>(results[1]).Why);
+    }
+
+    // Returns a command for shard 0 that makes 10 available in an empty wallet.
+    private static async Task<(Command Command, AccountId Wallet)> ArrangeMoneyAsync(ShardedBank bank, string kind)
+    {
+        var pending = new PendingTerms(null);
+        var wallet = On(kind == "refund" ? 0 : 1, 1);
+        Command[] before = kind switch
+        {
+            "refund" => [Pay("top-up", null, (On(0, 0), wallet, 10)), Pay("order", null, (wallet, On(1, 0), 10))],
+            "void" =>
+                [Pay("top-up", null, (On(1, 0), wallet, 10)), Pay("order", pending, (On(0, 0), On(0, 3), 1), (wallet, On(0, 3), 10))],
+            _ => [Pay("order", pending, (On(0, 0), wallet, 10))],
+        };
+        Assert.All(await bank.Ledger.SubmitAsync(before, default), result => Assert.Equal("new", Say(result)));
+        await bank.BalancesAsync(wallet, On(1, 0));
+        Command command = kind switch
+        {
+            "refund" => new ReverseTransaction(TransactionId.Parse("refund"), Order),
+            "post" => new PostPending(Order, null),
+            "capture" => new CapturePending(TransactionId.Parse("part"), Order, [new Amount(10)]),
+            _ => new VoidPending(Order),
+        };
+        return (command, wallet);
     }
 }

@@ -23,25 +23,26 @@ internal static class BatchOrder
         }
 
         var overtaken = new List<int>();
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        var namesAcross = new HashSet<string>(StringComparer.Ordinal);
+        var earlier = new EarlierCommands();
+        var earlierAcross = new EarlierCommands();
         for (var i = 0; i < commands.Count; i++)
         {
-            var own = IdsIn(commands[i]);
-            var isOvertaken = MayDependOnOrder(results[i]) && own.Any((isAcross(i) ? names : namesAcross).Contains);
+            var command = commands[i];
+            var result = results[i];
+            var isOvertaken = (isAcross(i) ? earlier : earlierAcross).MayPrevent(command, result);
             if (isOvertaken)
             {
                 overtaken.Add(i);
             }
 
-            // Remember the ids of the commands that later ones may depend on. That includes a command that will be retried. It also
-            // includes an idempotent retry, since a command that was resent during this batch is reported as one.
-            if (isOvertaken || results[i] is CommandResult.Done)
+            // Remember the commands that later ones may depend on. That includes a command that will be retried. It also includes an
+            // idempotent retry, since a command that was resent during this batch is reported as one.
+            if (isOvertaken || result is CommandResult.Done)
             {
-                names.UnionWith(own);
+                earlier.Add(i, command);
                 if (isOvertaken || isAcross(i))
                 {
-                    namesAcross.UnionWith(own);
+                    earlierAcross.Add(i, command);
                 }
             }
         }
@@ -61,105 +62,47 @@ internal static class BatchOrder
         }
 
         CommandResult[] final = [.. results];
-        var ofFailed = new HashSet<string>(StringComparer.Ordinal);
-        var notOpened = new HashSet<string>(StringComparer.Ordinal);
+        var failed = new EarlierCommands();
+        var failedOpenings = new EarlierCommands();
         for (var i = 0; i < final.Length; i++)
         {
-            if (final[i] is CommandResult.Refused refused && MayDependOnOrder(refused))
+            if (final[i] is CommandResult.Refused refused
+                && (refused.Why.Code == RefusalCode.AccountNotFound ? failedOpenings : failed).MayPrevent(commands[i], refused))
             {
-                var causes = refused.Why.Code == RefusalCode.AccountNotFound ? notOpened : ofFailed;
-                final[i] = IdsIn(commands[i]).Any(causes.Contains) ? Contention.GivenUp(refused.Why) : refused;
+                final[i] = Contention.GivenUp(refused.Why);
             }
 
             if (final[i] is CommandResult.Failed)
             {
-                ofFailed.UnionWith(IdsIn(commands[i]));
-                notOpened.UnionWith(commands[i] is OpenAccount open ? [open.Id.Value] : []);
+                failed.Add(i, commands[i]);
+                if (commands[i] is OpenAccount)
+                {
+                    failedOpenings.Add(i, commands[i]);
+                }
             }
         }
 
         return final;
     }
 
-    /// <summary>
-    /// A large batch runs in slices, one after another. Returns where a slice must end so that it does not contain both the replacement of
-    /// a pending transaction and another command on that same transaction. The two could run in either order, and the loser would be
-    /// refused permanently.
-    /// </summary>
-    public static int EndBeforeRival(IReadOnlyList<Command> commands, int first, int end)
-    {
-        var isReplaced = new Dictionary<TransactionId, bool>();
-        for (var i = first; i < end; i++)
-        {
-            var command = commands[i];
-            var replaces = command is SubmitTransaction;
-            if (TransactionRouter.ReferenceOf(command) is { } id && !isReplaced.TryAdd(id, replaces) && (replaces || isReplaced[id]))
-            {
-                return i;
-            }
-        }
-
-        return end;
-    }
-
-    /// <summary>
-    /// Returns where a slice must end so that no two of its commands create the same transaction. They would run concurrently, and abort
-    /// each other's attempts.
-    /// </summary>
-    public static int EndBeforeSameId(IReadOnlyList<Command> commands, int first, int end)
-    {
-        if (end - first < 2 || (commands is TransactionBatch batch && HasDistinctIds(batch, first, end)))
-        {
-            return end;
-        }
-
-        var ids = new HashSet<TransactionId>();
-        for (var i = first; i < end; i++)
-        {
-            if (TransactionRouter.NewId(commands[i]) is { } id && !ids.Add(id))
-            {
-                return i;
-            }
-        }
-
-        return end;
-    }
-
-    // Uses the batch's own index of ids, which routing needs anyway.
-    private static bool HasDistinctIds(TransactionBatch batch, int first, int end)
-    {
-        for (var i = first; i < end; i++)
-        {
-            if (batch.Find(batch.IdOf(i)) != i)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     /// <summary>True for a refusal that an earlier command could have prevented.</summary>
     public static bool MayDependOnOrder(CommandResult result) => result is CommandResult.Refused
     {
-        Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound
-            or RefusalCode.AccountNotEmpty or RefusalCode.DebitLimitExceeded,
+        Why.Code: RefusalCode.InsufficientFunds or RefusalCode.AccountNotFound or RefusalCode.TransactionNotFound or RefusalCode.NotPosted
+            or RefusalCode.AccountNotEmpty or RefusalCode.DebitLimitExceeded or RefusalCode.NothingToMove or RefusalCode.OutOfBounds,
     };
 
-    // Returns the account ids and transaction ids that a command mentions. If an account and a transaction share an id, that only costs a
-    // needless retry.
-    private static IEnumerable<string> IdsIn(Command command) => command switch
+    /// <summary>True if two commands create or end the same transaction, with the same content.</summary>
+    public static bool AreIdentical(Command one, Command other) => (one, other) switch
     {
-        SubmitTransaction { Replaces: { } replaced } submit => IdsIn(submit with { Replaces = null }).Append(replaced.Value),
-        SubmitTransaction submit => submit.Transfers.SelectMany(t => new[] { t.Debit.Value, t.Credit.Value }).Append(submit.Id.Value),
-        ReverseTransaction reverse => [reverse.Id.Value, reverse.Reverses.Value],
-        CapturePending capture => [capture.Id.Value, capture.Reservation.Value],
-        PostPending post => [post.Id.Value],
-        VoidPending cancel => [cancel.Id.Value],
-        ChangeMetadata change => [change.Id.Value],
-        ChangeGrant change => [change.Id.Value],
-        OpenAccount open => [open.Id.Value],
-        ChangeAccount change => [change.Id.Value],
-        _ => [],
+        (SubmitTransaction a, SubmitTransaction b) => a.Transfers.SequenceEqual(b.Transfers) && a with { Transfers = b.Transfers } == b,
+        (ReverseTransaction a, ReverseTransaction b) => AreEqual(a.Amounts, b.Amounts) && a with { Amounts = b.Amounts } == b,
+        (CapturePending a, CapturePending b) => AreEqual(a.Amounts, b.Amounts) && a with { Amounts = b.Amounts } == b,
+        (PostPending a, PostPending b) => AreEqual(a.Amounts, b.Amounts) && a with { Amounts = b.Amounts } == b,
+        (VoidPending a, VoidPending b) => a == b,
+        _ => false,
     };
+
+    private static bool AreEqual(IReadOnlyList<Amount>? one, IReadOnlyList<Amount>? other) =>
+        one is null || other is null ? one == other : one.SequenceEqual(other);
 }
