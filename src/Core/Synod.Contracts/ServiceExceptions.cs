@@ -3,7 +3,7 @@ namespace Synod.Runtime;
 /// <summary>Why a service does not answer.</summary>
 public enum UnavailableReason
 {
-    /// <summary>No majority of acceptors answers.</summary>
+    /// <summary>No majority of acceptors answers, or a store is full or unreachable. The service resumes by itself.</summary>
     NoQuorum,
 
     /// <summary>Another process leads now, and this one has stopped permanently.</summary>
@@ -18,7 +18,7 @@ public enum UnavailableReason
     /// <summary>Too many requests are queued. The caller should slow down.</summary>
     Overloaded,
 
-    /// <summary>A store is full, gone, read-only or corrupt, or replicas differ; it needs an operator.</summary>
+    /// <summary>A store is corrupt, or replicas differ; it needs an operator.</summary>
     Stopped,
 
     /// <summary>The machine's clock may be wrong, which could expire pending transactions too early. So nothing is written.</summary>

@@ -106,6 +106,39 @@ public class ReadOnlyShardTests
         await AssertRefusedAsync(server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
     }
 
+    [Fact]
+    public async Task An_index_that_cannot_be_written_is_not_reported_as_damage()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await server.BalanceAsync("a");
+        machine.Index.BeforeAppend = () => throw Full;
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("paid", "world", "a", 5)));
+
+        await AssertRefusedAsync(server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
+    }
+
+    [Fact]
+    public async Task Balances_stay_readable_if_the_index_fails_while_further_blocks_are_chosen()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        await server.BalanceAsync("a");
+        var disk = new TaskCompletionSource();
+        machine.Index.BeforeAppend = () => disk.Task;
+        var payments = new List<Task<CommandResult>>();
+        for (var i = 0; i < 4; i++)
+        {
+            payments.Add(server.SubmitOneAsync(Pay($"t{i}", "world", "a", 1)));
+            await Simulated.RunUntilIdleAsync();
+        }
+
+        disk.SetException(Full);
+
+        Assert.Equal(["new", "new", "new", nameof(UnavailableException)], (await Task.WhenAll(payments)).Select(ShardedBank.Say));
+        Assert.Equal("3", await server.BalanceAsync("a"));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

@@ -49,6 +49,7 @@ public class SurrogateTests
         Newest = 9,
         HasMore = true,
         Cursors = new([new HomeCursor(1, 2)]),
+        Unposted = new Held(10, 11, 12, 13),
     };
 
     private static readonly ListedGrant Listed = new(Account.Id, Account.Asset, new Grant(Id, Noon, Account.Id, new(4), new(5)));

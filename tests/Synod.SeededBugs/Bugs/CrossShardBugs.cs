@@ -12,6 +12,7 @@ internal static class CrossShardBugs
     private const string LedgerShards = "Synod.Engine.LedgerShards";
     private const string Past = "Synod.Engine.ReadPast";
     private const string Shard = "Synod.Engine.ShardIncarnation";
+    private const string Decisions = "Synod.Engine.DecisionReader";
     private const string CommandDecider = "Synod.Ledger.CommandDecider";
     private const string Legs = "Synod.Ledger.Legs";
     private const string Snapshot = "Synod.Ledger.SnapshotCodec";
@@ -79,8 +80,8 @@ internal static class CrossShardBugs
             Harm = "A home tells of the newest part of a reservation, and of none before it.",
             Edits =
             [
-                new(Shard, "at = entry.Additions?.Capture?.Previous;", "at = null;"),
-                new(Shard, " { Previous = capture.Previous }", ""),
+                new(Decisions, "at = entry.Additions?.Capture?.Previous;", "at = null;"),
+                new(Decisions, " { Previous = capture.Previous }", ""),
             ],
         },
         new()

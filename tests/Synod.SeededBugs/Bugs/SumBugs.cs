@@ -43,7 +43,7 @@ internal static class SumBugs
             Checker = Linearizable,
             MaxSeeds = 200,
             Harm = "A decided transaction counts at its home, and not on the shard that still holds its leg.",
-            Edits = [new(Reader, "await Task.WhenAll(shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));", "")],
+            Edits = [new(Reader, "await ledger.ResolveAsync(shard, cancellationToken);", "await Task.CompletedTask;")],
         },
         new()
         {

@@ -93,10 +93,10 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
         Saw(view.Seen);
 
         // Reservations that other shards decided are not in this chain's totals, so they are added here. A local read leaves them
-        // among the unlisted legs.
+        // among the unlisted legs. A strong read also adds the decided legs that the shard has failed to post.
         var counted = view.Legs is { } legs && legs.Unlisted == default ? legs.Marked : default;
         if (!_totals[(int)view.Seen.Height - 1].TryGetValue(view.Account.Id, out var totals)
-            || WithPending(totals, counted) != view.Account.Totals)
+            || WithPosted(WithPending(totals, counted), view.Legs?.Unposted ?? default) != view.Account.Totals)
         {
             throw new SimulationFailedException(
                 Checkers.ChosenPrefix, $"{shard}: account {view.Account.Id} was not {view.Account.Totals} after block {view.Seen.Height}.");
@@ -201,6 +201,12 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
     {
         DebitsPending = new Amount(totals.DebitsPending.Value + held.Debits),
         CreditsPending = new Amount(totals.CreditsPending.Value + held.Credits),
+    };
+
+    private static Totals WithPosted(Totals totals, Held held) => totals with
+    {
+        DebitsPosted = new Amount(totals.DebitsPosted.Value + held.Debits),
+        CreditsPosted = new Amount(totals.CreditsPosted.Value + held.Credits),
     };
 
     private ChosenBlock? At(ulong height) =>

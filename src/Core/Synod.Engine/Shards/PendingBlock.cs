@@ -51,7 +51,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     /// </summary>
     public void LeaveOut(TakenCommands commands, StoreException why)
     {
-        var unavailable = Unavailable(why);
+        var unavailable = ServiceAnswer.Unavailable(why);
         for (var i = commands.First; i < commands.First + commands.Count; i++)
         {
             _leftOut ??= [];
@@ -192,8 +192,6 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         }
     }
 
-    private static UnavailableException Unavailable(StoreException why) => new(UnavailableReason.Stopped, why.Message, why);
-
     private static async ValueTask<CommandResult> RepeatAsync(Func<ulong, ValueTask<CommandResult.Done>> earlier, ulong index)
     {
         try
@@ -202,7 +200,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         }
         catch (StoreException e) when (e.IsOfBlobs)
         {
-            return new CommandResult.Failed(Unavailable(e));
+            return new CommandResult.Failed(ServiceAnswer.Unavailable(e));
         }
     }
 

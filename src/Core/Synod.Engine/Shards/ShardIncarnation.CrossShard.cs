@@ -5,9 +5,6 @@ namespace Synod.Engine.Shards;
 /// <content>The queries that cross-shard transactions need (docs/internals/cross-shard.md).</content>
 internal sealed partial class ShardIncarnation
 {
-    // The most parts of one pending transaction in one answer. Each answer walks back through all parts that the participant lacks.
-    private const int MaxPartsAtOnce = 10_000;
-
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
         ReadStateAsync<IReadOnlyList<Asset?>>(s => accounts.Select(s.AssetOf).ToArray());
@@ -28,21 +25,30 @@ internal sealed partial class ShardIncarnation
         // of them. In the opposite order, its captures could be missed.
         var (size, captures) = _chain.Read(
             s => (s.TreeSize, ids.ToDictionary(id => id, id => s.TryGetPending(id, out var open) ? open.LastCapture : null)));
-        var places = await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken);
-        var decisions = new List<HoldDecision>(holds.Count);
-        foreach (var hold in holds)
+        try
         {
-            if (places.TryGetValue(hold.Id, out var place))
-            {
-                decisions.Add(await DecisionAsync(participant, hold, place, captures[hold.Id], size, cancellationToken));
-            }
-            else
-            {
-                decisions.Add(await AbortOfAsync(hold, cancellationToken));
-            }
+            return await ReadAsync(await _chain.Index.FindTransactionsAsync(Key, ids, cancellationToken), UnindexedBlocks.None);
+        }
+        catch (StoreException e) when (e is not CorruptRecordException && _chain.Index.FindUnindexed() is { } unindexed)
+        {
+            // The index cannot be written, as on a full disk. Reads of the participant's accounts still need these decisions.
+            return await ReadAsync(unindexed.AddTo(await _chain.Index.FindIndexedAsync(ids, cancellationToken)), unindexed);
         }
 
-        return decisions;
+        async ValueTask<IReadOnlyList<HoldDecision>> ReadAsync(
+            IReadOnlyDictionary<TransactionId, TransactionPlace> places, UnindexedBlocks newest)
+        {
+            var reader = new DecisionReader(participant, _identity.Layout, _blocks, newest, _earlier);
+            var decisions = new List<HoldDecision>(holds.Count);
+            foreach (var hold in holds)
+            {
+                decisions.Add(places.TryGetValue(hold.Id, out var place)
+                    ? await reader.DecisionAsync(hold, place, captures[hold.Id], size, cancellationToken)
+                    : await reader.AbortOfAsync(hold, cancellationToken));
+            }
+
+            return decisions;
+        }
     }
 
     /// <inheritdoc/>
@@ -133,92 +139,4 @@ internal sealed partial class ShardIncarnation
         TransactionId[] DueIn(ShardState state) => state.PendingByExpiry.TakeWhile(one => one.IsDue(now)).Where(isWanted)
             .Take(ListReservationChanges.PerPage).Select(one => one.Id).ToArray();
     }
-
-    private async ValueTask<HoldDecision> DecisionAsync(
-        int participant, Hold hold, TransactionPlace place, ulong? lastCapture, ulong size, CancellationToken cancellationToken)
-    {
-        var known = await _earlier.LoadAsync(place, cancellationToken);
-        if (known.Creation.Agreement?.Names(participant, hold.Position) != true)
-        {
-            // The asking shard must release its prepared leg (the part that it has set aside), because the transaction was decided without
-            // that leg: either on a single shard, or with a leg from another attempt.
-            return await ReleasedAsync(place.Creation, cancellationToken);
-        }
-
-        if (known.Creation is TransactionReserved
-            && await CapturesAfterAsync(hold, place.Resolution ?? lastCapture, cancellationToken) is [_, ..] positions)
-        {
-            var parts = new List<HoldDecision>();
-            foreach (var position in positions.Take(MaxPartsAtOnce))
-            {
-                parts.Add(await PartAsync(position, participant, cancellationToken));
-            }
-
-            return parts[0] with { LaterParts = parts.Skip(1).ToArray() };
-        }
-
-        return (known.Creation, known.Resolution) switch
-        {
-            (TransactionPosted posted, _) =>
-                await CommittedAsync(place.Creation, posted, posted.Transfers, participant, cancellationToken),
-            (_, null) => new HoldDecision(HoldOutcome.Reserved, default, null) { AsOf = size },
-            (_, PendingPosted posted) =>
-                await CommittedAsync(place.Resolution!.Value, posted, posted.Transfers, participant, cancellationToken),
-            _ => await ReleasedAsync(place.Resolution!.Value, cancellationToken),
-        };
-    }
-
-    /// <summary>
-    /// Returns the positions of the captures (partial postings) of a pending transaction that the participant shard has not recorded yet,
-    /// the oldest first.
-    /// </summary>
-    private async ValueTask<List<ulong>> CapturesAfterAsync(Hold hold, ulong? newest, CancellationToken cancellationToken)
-    {
-        var at = newest;
-        var positions = new List<ulong>();
-        while (at is { } position && (hold.LastCapture is not { } last || position > last))
-        {
-            var entry = (await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
-            if (entry is TransactionPosted)
-            {
-                positions.Add(position);
-            }
-
-            at = entry.Additions?.Capture?.Previous;
-        }
-
-        positions.Reverse();
-        return positions;
-    }
-
-    private async ValueTask<HoldDecision> PartAsync(ulong position, int participant, CancellationToken cancellationToken)
-    {
-        var part = (TransactionPosted)(await _blocks.OfEntryAsync(position, cancellationToken)).Entry(position);
-        var capture = part.Additions!.Capture!;
-        return await CommittedAsync(position, part, part.Transfers, participant, cancellationToken) with
-        {
-            Part = new CapturedPart(part.Id, capture.IsLast) { Previous = capture.Previous },
-        };
-    }
-
-    private async ValueTask<HoldDecision> AbortOfAsync(Hold hold, CancellationToken cancellationToken)
-    {
-        var aborted = (await _earlier.LastAbortsAsync([hold.Id], cancellationToken)).GetValueOrDefault(hold.Id);
-        return aborted.Attempt >= hold.Attempt
-            ? await ReleasedAsync(aborted.Index, cancellationToken)
-            : new HoldDecision(HoldOutcome.Undecided, default, null);
-    }
-
-    private async ValueTask<HoldDecision> CommittedAsync(
-        ulong position, Entry decision, TransferList posted, int participant, CancellationToken cancellationToken) => new(
-            HoldOutcome.Committed, await ReferenceAsync(position, cancellationToken), Legs.Of(posted, _identity.Layout, participant))
-        {
-            EffectiveAt = decision.EffectiveAt,
-        };
-
-    private async ValueTask<HoldDecision> ReleasedAsync(ulong entry, CancellationToken cancellationToken) =>
-        new(HoldOutcome.Released, await ReferenceAsync(entry, cancellationToken), null);
-
-    private async ValueTask<EntryReference> ReferenceAsync(ulong entry, CancellationToken cancellationToken) =>
-        new(entry, (await _blocks.OfEntryAsync(entry, cancellationToken)).Leaf(entry));
 }

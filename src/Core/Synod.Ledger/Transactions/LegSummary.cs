@@ -25,6 +25,12 @@ public sealed record LegSummary(Held Unlisted)
     /// <summary>The cursor of each shard that decides a marked leg; null for none.</summary>
     public ValueList<HomeCursor>? Cursors { get; init; }
 
+    /// <summary>
+    /// The sum of the decided legs that a strong read counts in the account's posted totals, although the account's shard has not posted
+    /// them. It is zero unless that shard cannot write.
+    /// </summary>
+    public Held Unposted { get; init; }
+
     /// <summary>The sum of an account's prepared legs that its totals do not include.</summary>
     /// <param name="account">The account.</param>
     /// <param name="listed">The legs that a result lists.</param>

@@ -4,7 +4,8 @@ namespace Synod.Grains.Surrogates;
 internal record struct HeldSurrogate(UInt128 Debits, UInt128 Credits, UInt128 NetDebits, UInt128 NetCredits);
 
 [GenerateSerializer, Immutable, Alias("synod.LegSummary")]
-internal record struct LegSummarySurrogate(Held Unlisted, Held Marked, int MarkedCount, ulong Newest, bool HasMore, HomeCursor[]? Cursors);
+internal record struct LegSummarySurrogate(
+    Held Unlisted, Held Marked, int MarkedCount, ulong Newest, bool HasMore, HomeCursor[]? Cursors, Held Unposted);
 
 [GenerateSerializer, Immutable, Alias("synod.HomeCursor")]
 internal record struct HomeCursorSurrogate(int Home, ulong Position);
@@ -39,10 +40,11 @@ internal sealed class LegConverters :
         Newest = surrogate.Newest,
         HasMore = surrogate.HasMore,
         Cursors = surrogate.Cursors is { } cursors ? new ValueList<HomeCursor>(cursors) : null,
+        Unposted = surrogate.Unposted,
     };
 
     public LegSummarySurrogate ConvertToSurrogate(in LegSummary value) =>
-        new(value.Unlisted, value.Marked, value.MarkedCount, value.Newest, value.HasMore, value.Cursors?.ToArray());
+        new(value.Unlisted, value.Marked, value.MarkedCount, value.Newest, value.HasMore, value.Cursors?.ToArray(), value.Unposted);
 
     public HomeCursor ConvertFromSurrogate(in HomeCursorSurrogate surrogate) => new(surrogate.Home, surrogate.Position);
 

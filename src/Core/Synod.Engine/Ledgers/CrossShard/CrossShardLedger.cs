@@ -93,12 +93,14 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// part (its prepared leg) yet. After the read, the coordinator shards are asked about the prepared legs that it saw. If none of them
     /// is decided, the result stands. Otherwise the decided legs are committed or released, and the read is repeated.
     /// </summary>
+    /// <param name="unrecorded">Collects the decisions that a shard cannot record; null to throw if there are any.</param>
     /// <returns>The read's result. Its marked legs belonged to open pending transactions throughout the read.</returns>
     /// <exception cref="UnavailableException">New decisions keep invalidating the read, or a shard does not answer.</exception>
     public async ValueTask<T> ReadAsync<T>(
-        Func<ValueTask<T>> read, Func<T, IEnumerable<SeenLegs?>> legsIn, CancellationToken cancellationToken)
+        Func<ValueTask<T>> read, Func<T, IEnumerable<SeenLegs?>> legsIn, CancellationToken cancellationToken,
+        UnrecordedLegs? unrecorded = null)
     {
-        var start = time.GetTimestamp();
+        long? firstRepeat = null;
         var crowdedReads = 0;
         (T Answer, SeenLegs[] Seen)? reconciled = null;
         while (true)
@@ -116,7 +118,9 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
             var worst = ReadCheck.Stands;
             foreach (var shard in seen.GroupBy(legs => legs.Shard))
             {
-                var check = await Reconciler.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken);
+                var check = unrecorded is null
+                    ? await Reconciler.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken)
+                    : await unrecorded.RefreshAsync(shards[shard.Key], [.. shard], cancellationToken);
                 if (check > worst)
                 {
                     worst = check;
@@ -129,7 +133,10 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
             }
 
             reconciled = worst == ReadCheck.StandsIfUnchanged ? (answer, seen) : null;
-            if (time.GetElapsedTime(start) > Patience)
+
+            // The first check does not count. After a restart it asks about every leg, which takes long although nothing changes.
+            firstRepeat ??= time.GetTimestamp();
+            if (time.GetElapsedTime(firstRepeat.Value) > Patience)
             {
                 throw TooBusy;
             }

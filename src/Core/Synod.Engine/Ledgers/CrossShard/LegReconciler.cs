@@ -56,6 +56,11 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
         }
     }
 
+    /// <summary>Lists all of a participant's legs that may have an earlier decision that it has not recorded.</summary>
+    /// <exception cref="UnavailableException">A coordinator shard or the participant does not respond.</exception>
+    public Task<OpenLegs> ListAllAsync(IShard participant, CancellationToken cancellationToken) =>
+        ListAsync(participant, new ListLegs(null, ulong.MaxValue, int.MaxValue, ReadConsistency.Strong), [], cancellationToken);
+
     /// <summary>Checks the legs that a read has seen on one shard, and resolves those that have changed.</summary>
     /// <exception cref="UnavailableException">A coordinator shard or the participant does not respond.</exception>
     public async Task<ReadCheck> RefreshAsync(IShard participant, IReadOnlyList<SeenLegs> seen, CancellationToken cancellationToken)

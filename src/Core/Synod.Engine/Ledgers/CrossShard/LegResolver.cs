@@ -70,6 +70,36 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
         return open;
     }
 
+    /// <summary>Reads the decisions about a shard's legs, without recording them.</summary>
+    /// <returns>
+    /// A decision for each posted part of a leg, and then one for its rest, if it has any. That one comes with the remaining amounts.
+    /// </returns>
+    /// <exception cref="UnavailableException">A coordinator shard does not respond.</exception>
+    public async Task<List<(Hold Hold, HoldDecision Decision)>> ReadDecisionsAsync(
+        IShard participant, IEnumerable<Hold> holds, CancellationToken cancellationToken)
+    {
+        var found = new List<(Hold, HoldDecision)>();
+        foreach (var chunk in holds.GroupBy(hold => hold.Home).SelectMany(ofHome => ofHome.Chunk(HoldsAtOnce)))
+        {
+            var left = chunk;
+            while (left.Length > 0)
+            {
+                var decisions = await shards[left[0].Home].DecisionsAsync(participant.Key.Number, left, cancellationToken);
+                var asked = left.Zip(decisions, (hold, first) => (Hold: hold, Parts: first.LaterParts.Prepend(first).ToArray())).ToArray();
+                found.AddRange(asked.SelectMany(one => one.Parts, (one, part) => (one.Hold, part)));
+                left = [.. asked.Where(one => one.Parts[^1].Part is { IsLast: false }).Select(one => RestOf(one.Hold, one.Parts))];
+            }
+        }
+
+        return found;
+
+        static Hold RestOf(Hold hold, HoldDecision[] parts) => hold with
+        {
+            Transfers = parts.Aggregate(hold.Transfers, (rest, part) => rest.Less(part.Posted!)),
+            LastCapture = parts[^1].Decision.Position,
+        };
+    }
+
     /// <summary>Asks each coordinator shard once, and adds the outcomes to <paramref name="open"/>.</summary>
     /// <returns>The legs of which parts were posted, and whose rest must be asked about.</returns>
     private async Task<Hold[]> ResolveOnceAsync(
@@ -124,7 +154,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
         {
             if (result is CommandResult.Failed failed)
             {
-                throw new UnavailableException(UnavailableReason.NoQuorum, failed.Why.Message, failed.Why);
+                throw new UnavailableException(UnavailableReason.NoQuorum, failed.Why.Message, new LegsNotRecordedException(failed.Why));
             }
 
             if (result is CommandResult.Refused { Why: { Code: not RefusalCode.NotPending } why } && command is CommitHold commit
@@ -172,6 +202,9 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
         _ => null,
     };
 }
+
+/// <summary>The inner exception of an <see cref="UnavailableException"/> if a participant failed to commit or release its legs.</summary>
+internal sealed class LegsNotRecordedException(Exception why) : Exception(why.Message, why);
 
 /// <summary>The result of resolving prepared legs (a shard's parts of cross-shard transactions) with <see cref="LegResolver"/>.</summary>
 internal sealed class OpenHolds

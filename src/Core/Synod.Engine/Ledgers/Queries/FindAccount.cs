@@ -23,9 +23,10 @@ public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistenc
             return await shard.AskAsync(this, cancellationToken);
         }
 
+        var unrecorded = new UnrecordedLegs(ledger.Across);
         var view = await ledger.Across.ReadAsync(
-            () => shard.AskAsync(this, cancellationToken), view => [SeenLegs.Of(view)], cancellationToken);
-        return view?.WithMarkedAsPending();
+            () => shard.AskAsync(this, cancellationToken), view => [SeenLegs.Of(view)], cancellationToken, unrecorded);
+        return unrecorded.AddTo(view)?.WithMarkedAsPending();
     }
 
     internal override async ValueTask<AccountView?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)

@@ -33,12 +33,26 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         return AccountList.Merge(pages, Limit);
     }
 
+    private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ResolveAndAskAsync(shard, across, cancellationToken);
+        }
+        catch (UnavailableException e) when (e.InnerException is LegsNotRecordedException)
+        {
+            var unrecorded = new UnrecordedLegs(across);
+            var page = await across.ReadAsync(() => shard.AskAsync(this, cancellationToken), LegsIn, cancellationToken, unrecorded);
+            return page with { Accounts = [.. page.Accounts.Select(account => unrecorded.AddTo(account).WithMarkedAsPending())] };
+        }
+    }
+
     // Reads one shard's page so that it reflects every transaction decided before this call. In the first read, such a transaction is
     // either in the totals, or is still a prepared leg (this shard's part of a cross-shard transaction, not yet posted). So the decided
     // legs are committed or released, and the page is read again if there were any. A leg that is new in a later read was not decided
     // before this call, so it can normally be ignored. The exception is a leg that replaces a pending transaction which was just released.
     // So another round follows if the page had legs of pending transactions.
-    private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
+    private async Task<AccountList> ResolveAndAskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
         // The rounds are limited, so that a busy shard cannot delay the list forever. If a pending transaction is replaced after the last
         // round, its replacement shows as a prepared leg (an amount set aside, outside the account's totals).
@@ -48,7 +62,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         var reread = new Dictionary<AccountId, ListedAccount>();
         for (var round = 1; round <= MaxRounds; round++)
         {
-            SeenLegs[] seen = [.. page.Accounts.Select(one => SeenLegs.Of(one.Shard, one.Account, one.Holds, one.Legs)).OfType<SeenLegs>()];
+            SeenLegs[] seen = [.. LegsIn(page)];
             if (seen.Length == 0 || await across.Reconciler.RefreshAsync(shard, seen, cancellationToken) == ReadCheck.Stands)
             {
                 break;
@@ -77,6 +91,9 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
             ? page with { Accounts = [.. page.Accounts.Select(account => account.WithMarkedAsPending())] }
             : page;
     }
+
+    private static IEnumerable<SeenLegs> LegsIn(AccountList page) =>
+        page.Accounts.Select(one => SeenLegs.Of(one.Shard, one.Account, one.Holds, one.Legs)).OfType<SeenLegs>();
 
     private static bool HasLostMarks(ListedAccount account, ListedAccount? earlier) =>
         earlier?.Legs is { } before && account.Legs is { } legs && legs.MarkedCount < before.MarkedCount

@@ -18,7 +18,8 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
     async ValueTask<IReadOnlyList<AccountView?>> ILedgerQuestion<IReadOnlyList<AccountView?>>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
-        var contention = ledger.Across.NewContention();
+        var unrecorded = new UnrecordedLegs(ledger.Across);
+        Contention? contention = null;
         while (true)
         {
             // Accounts on one shard are read from one block, which is already a snapshot. Accounts on several shards are read twice. If no
@@ -27,17 +28,17 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
             // that remain were still undecided at some moment of that interval.
             var first = await ledger.Across.ReadAsync(
                 () => ReadOnceAsync(ledger, cancellationToken),
-                read => read.Select(r => SeenLegs.Of(r.Version.View)), cancellationToken);
+                read => read.Select(r => SeenLegs.Of(r.Version.View)), cancellationToken, unrecorded);
             if (first.All(r => r.Shard == first[0].Shard) || AreUnchanged(first, await ReadOnceAsync(ledger, cancellationToken)))
             {
-                return [.. first.Select(r => r.Version.View?.WithMarkedAsPending())];
+                return [.. first.Select(r => unrecorded.AddTo(r.Version.View)?.WithMarkedAsPending())];
             }
 
+            // The first read does not count, since it may have had to ask about every leg.
+            contention ??= ledger.Across.NewContention();
             if (contention.IsOver)
             {
-                throw new UnavailableException(
-                    UnavailableReason.Overloaded,
-                    "The accounts change faster than they can be read together. Try again, or read fewer accounts.");
+                throw CrossShardLedger.TooBusy;
             }
         }
     }

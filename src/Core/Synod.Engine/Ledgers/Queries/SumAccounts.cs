@@ -71,12 +71,18 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 
         // Make each shard post its prepared legs (its parts of cross-shard transactions) that are decided, so that the search below finds
         // them. Every transaction in the sums is decided, so each of its legs is already posted or at least prepared.
-        await Task.WhenAll(shards.Select(shard => ledger.ResolveAsync(shard, cancellationToken)));
+        var unposted = await Task.WhenAll(shards.Select(shard => PostDecidedLegsAsync(ledger, shard, cancellationToken)));
         var sizes = Array.ConvertAll(sums, shard => shard.Size);
-        var legs = await Task.WhenAll(shards.Select(
+        var posted = await Task.WhenAll(shards.Select(
             (shard, number) => shard.AskAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
+
+        // A leg is in both lists if its shard has resumed writing in between.
+        var legs = posted.Zip(unposted, (found, missing) =>
+            found.Concat(missing.Where(leg => leg.Decision < sizes[leg.Home]).ExceptBy(found.Select(DecisionOf), DecisionOf)));
         return AccountSum.Merge(all.Concat(legs.SelectMany(
             (ofShard, number) => ofShard.Where(Counts).SelectMany(leg => Correct(leg, sizes[number], id => IsSummed(id, number))))));
+
+        static (int Home, ulong Position) DecisionOf(PostedLeg leg) => (leg.Home, leg.Decision);
 
         bool Counts(PostedLeg leg) => Filter.EffectiveBefore is not { } date || leg.EffectiveAt < date;
 
@@ -86,6 +92,20 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 
     internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
         shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
+
+    /// <returns>The decided legs that the shard has not posted, because it cannot write.</returns>
+    private static async Task<PostedLeg[]> PostDecidedLegsAsync(LedgerShards ledger, IShard shard, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ledger.ResolveAsync(shard, cancellationToken);
+            return [];
+        }
+        catch (UnavailableException e) when (e.InnerException is LegsNotRecordedException)
+        {
+            return await UnrecordedLegs.ListPostingsAsync(ledger.Across, shard, cancellationToken);
+        }
+    }
 
     /// <returns>
     /// The sums of each shard. They may include only some parts of a cross-shard transaction, so <c>From</c> gives each shard's position

@@ -8,6 +8,13 @@ internal static class ServiceAnswer
         new(why as UnavailableException ?? new UnavailableException(UnavailableReason.NoQuorum, why.Message, why));
 
     /// <summary>
+    /// Translates the failure of a store. Only damage needs an operator's repair. After any other failure, such as a full disk, the service
+    /// resumes by itself once the cause is gone.
+    /// </summary>
+    internal static UnavailableException Unavailable(StoreException why) =>
+        new(why is CorruptRecordException ? UnavailableReason.Stopped : UnavailableReason.NoQuorum, why.Message, why);
+
+    /// <summary>
     /// Runs the part of a request that follows its first write. An <see cref="UnavailableException"/> would wrongly tell the caller that
     /// nothing happened, so it is rethrown as an <see cref="OutcomeUnknownException"/>.
     /// </summary>
@@ -39,7 +46,7 @@ internal static class ServiceAnswer
         }
         catch (StoreException e)
         {
-            throw new UnavailableException(UnavailableReason.Stopped, e.Message, e);
+            throw Unavailable(e);
         }
         catch (ObjectDisposedException e)
         {

@@ -154,7 +154,8 @@ internal static class IndexEntries
         }
     }
 
-    private static void AddFacts(List<TransactionFact> facts, Entry entry, ulong index)
+    /// <summary>Adds what an entry does to transactions.</summary>
+    public static void AddFacts(List<TransactionFact> facts, Entry entry, ulong index)
     {
         switch (entry)
         {

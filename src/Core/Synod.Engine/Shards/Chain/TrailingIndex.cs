@@ -33,7 +33,8 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
 
     private readonly WorkCount _calls = new();
 
-    // Both guarded by _lock.
+    // All three are guarded by _lock.
+    private bool _hasReservedRoom;
     private bool _isHeld;
     private bool _isClosed;
 
@@ -144,9 +145,18 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <exception cref="StoreException">An earlier block could not be written. Nothing was begun.</exception>
     public async ValueTask AppendBehindAsync(BlockDraft draft, Func<Task> append)
     {
-        await DrainAsync(atMost: MaxAppends - 1);
+        try
+        {
+            await DrainAsync(atMost: MaxAppends - 1);
+        }
+        catch (StoreException e) when (e is not CorruptRecordException && HasReservedRoom())
+        {
+            // The next reservation reports the failure, before its block is proposed.
+        }
+
         lock (_lock)
         {
+            _hasReservedRoom = false;
             Begin(new Append(draft, append));
         }
     }
@@ -178,6 +188,39 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// <summary>Waits until all pending blocks are appended to the index.</summary>
     /// <exception cref="StoreException">A pending append fails, also when it is retried.</exception>
     public ValueTask DrainAsync() => DrainAsync(atMost: 0);
+
+    /// <summary>
+    /// Call it before proposing a block. <see cref="AppendBehindAsync"/> then takes that block even if earlier appends fail. A chosen block
+    /// that cannot be applied would end strong reads too, because the state would be stale. This never waits while appends succeed.
+    /// </summary>
+    /// <exception cref="StoreException">Failed appends have used up the room.</exception>
+    public ValueTask ReserveRoomAsync()
+    {
+        bool isFull;
+        lock (_lock)
+        {
+            isFull = _appends.Count > MaxAppends;
+            _hasReservedRoom = true;
+        }
+
+        return isFull ? DrainAsync(atMost: MaxAppends) : default;
+    }
+
+    /// <summary>Returns the blocks whose appends are pending; null if there are none, or some are only kept as index records.</summary>
+    public UnindexedBlocks? FindUnindexed()
+    {
+        lock (_lock)
+        {
+            return _appends.Count > 0 && _batch is null && _appends.TrueForAll(append => append.Draft is not null)
+                ? new UnindexedBlocks([.. _appends.Select(append => append.Draft!)])
+                : null;
+        }
+    }
+
+    /// <summary>Like <see cref="FindTransactionsAsync"/>, but does not wait for the pending appends, and so may miss their blocks.</summary>
+    public ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindIndexedAsync(
+        IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken) =>
+        UseAsync(() => index.FindTransactionsAsync(shard, ids, cancellationToken));
 
     /// <summary>
     /// Makes all reads fail, including those in progress. Call it before a deleted shard's records are dropped from the index, since reads
@@ -380,6 +423,14 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
     /// </summary>
     /// <exception cref="StoreException">A pending append fails, also when it is retried.</exception>
     public ValueTask DrainForAsync(IReadOnlyCollection<TransactionId> ids) => DrainIfAnyAsync(draft => ids.Any(draft.Concerns));
+
+    private bool HasReservedRoom()
+    {
+        lock (_lock)
+        {
+            return _hasReservedRoom && _appends.Count <= MaxAppends;
+        }
+    }
 
     private ValueTask DrainIfAnyAsync(Predicate<BlockDraft> matters)
     {

@@ -1,15 +1,40 @@
 namespace Synod.Engine.Shards;
 
-/// <summary>Lists a participant's unmarked legs from its local state. See <see cref="PreparedLegs.List"/>.</summary>
+/// <summary>Lists a participant's unmarked legs. See <see cref="PreparedLegs.List"/>.</summary>
 /// <param name="Accounts">Only the legs of these accounts; null for all.</param>
 /// <param name="Before">Only the legs that were prepared before this position.</param>
 /// <param name="Limit">At most this many.</param>
-internal sealed record ListLegs(IReadOnlyList<AccountId>? Accounts, ulong Before, int Limit) : ShardQuery<OpenLegs>
+/// <param name="Consistency">How current the answer must be.</param>
+internal sealed record ListLegs(
+    IReadOnlyList<AccountId>? Accounts, ulong Before, int Limit, ReadConsistency Consistency = ReadConsistency.Local)
+    : ShardQuery<OpenLegs>
 {
     internal override async ValueTask<OpenLegs> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
-        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        await shard.ReadyAsync(Consistency, cancellationToken);
         return shard.Read(state => state.Legs.List(Accounts, Before, Limit));
+    }
+}
+
+/// <summary>Reads accounts with all of their unmarked legs, from a participant's local state.</summary>
+/// <param name="Ids">The accounts. Unknown ones are left out.</param>
+internal sealed record ListAccountLegs(IReadOnlyList<AccountId> Ids) : ShardQuery<AccountList>
+{
+    internal override async ValueTask<AccountList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    {
+        await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
+        return new AccountList(shard.Read(state => Ids.Select(id => Find(state, id)).OfType<ListedAccount>().ToArray()), Next: null);
+    }
+
+    private static ListedAccount? Find(ShardState state, AccountId id)
+    {
+        if (!state.TryGetAccount(id, out var account))
+        {
+            return null;
+        }
+
+        var (holds, summary) = state.Legs.Of(id, maxPending: int.MaxValue);
+        return new ListedAccount(state.Key.Number, account, holds) { Legs = summary };
     }
 }
 
