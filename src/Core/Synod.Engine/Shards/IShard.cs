@@ -68,7 +68,10 @@ public interface IShard
     ValueTask<TransactionView?> FindTransactionAsync(
         TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken);
 
-    /// <summary>Returns the shard's configuration entries, ordered by name. Leadership is not confirmed, so they may be stale.</summary>
+    /// <summary>
+    /// Returns the shard's configuration entries, ordered by name, without the notes of freezes (see <see cref="FindSetting"/>). Leadership
+    /// is not confirmed, so they may be stale.
+    /// </summary>
     ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken);
 
     /// <summary>

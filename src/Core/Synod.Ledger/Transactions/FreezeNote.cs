@@ -23,10 +23,13 @@ public static class FreezeNote
     };
 
     /// <summary>True if these settings say that a side of an account is frozen.</summary>
-    internal static bool Freezes(IReadOnlyDictionary<string, Setting> settings, AccountSide side) =>
-        settings.TryGetValue(NameOf(side.Account), out var note) && note.Value == $"{side.Account} {(side.IsDebit ? "debit" : "credit")}";
+    internal static bool Freezes(SettingBook settings, AccountSide side) =>
+        settings.GetValueOrDefault(NameOf(side.Account))?.Value == $"{side.Account} {(side.IsDebit ? "debit" : "credit")}";
+
+    /// <summary>True for the name of a note.</summary>
+    internal static bool IsName(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>The account that a setting is the note of; null for any other setting.</summary>
     internal static AccountId? AccountOf(Setting note) =>
-        note.Name.StartsWith(Prefix, StringComparison.Ordinal) && AccountId.TryParse(note.Value.Split(' ')[0], out var id) ? id : null;
+        IsName(note.Name) && AccountId.TryParse(note.Value.Split(' ')[0], out var id) ? id : null;
 }

@@ -27,6 +27,20 @@ public class SettingTests
         Assert.Equal(snapshot, SnapshotCodec.Encode(read));
     }
 
+    [Fact]
+    public void A_note_of_a_freeze_is_found_only_by_name_and_is_in_the_snapshot()
+    {
+        var name = FreezeNote.NameOf(AccountId.Parse("seller"));
+        var with = new TestShard()
+            .Have(new ChangeSetting("a", "x", null), new ChangeSetting(name, "seller none", null), new ChangeSetting("z", "x", null))
+            .Next(2);
+
+        var read = SnapshotCodec.Decode(SnapshotCodec.Encode(with.State));
+
+        Assert.All([with.State, read], state => Assert.Equal(["a", "z"], state.Settings.Keys));
+        Assert.All([with.State, read], state => Assert.Equal(new Setting(name, "seller none", 2), state.FindSetting(name)));
+    }
+
     [Theory]
     [InlineData("", "text")]
     [InlineData("a b", "text")]

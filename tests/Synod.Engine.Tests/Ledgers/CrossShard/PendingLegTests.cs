@@ -61,6 +61,35 @@ public class PendingLegTests
         Assert.InRange(requests.Max(), 1, LegResolver.HoldsAtOnce);
     }
 
+    [Theory]
+    [InlineData("account")]
+    [InlineData("accounts")]
+    [InlineData("statement")]
+    public async Task A_read_stands_however_long_it_takes_to_ask_about_unchanged_legs(string request)
+    {
+        await using var bank = await StartAsync(Simulated.Time, new ShardOptions());
+        await ReserveAsync(bank, Orders);
+        bank.Shards[0].BeforeDecisions = () => Simulated.PassAsync(2 * bank.Options.SubmitTimeout);
+
+        await RunAsync(bank, request);
+
+        Assert.NotEmpty(bank.Shards[0].DecisionRequests);
+    }
+
+    [Fact]
+    public async Task Notes_of_freezes_are_kept_and_are_read_only_by_name()
+    {
+        await using var bank = await StartMarkedAsync();
+        var home = bank.Shards[0];
+        var settings = await home.SettingsAsync(default);
+
+        await RunAsync(bank, "freeze");
+        Assert.Equal("new", Say(await bank.SubmitAsync(new ChangeAccount(Seller, null) { Status = AccountStatus.Open })));
+
+        Assert.Equal(settings, await home.SettingsAsync(default));
+        Assert.Equal($"{Seller} none", (await home.AskAsync(new FindSetting(FreezeNote.NameOf(Seller)), default))?.Value);
+    }
+
     [Fact]
     public async Task A_local_read_shows_marked_legs_as_held()
     {
@@ -337,7 +366,7 @@ public class PendingLegTests
                 Assert.Equal("new", Say(await bank.SubmitAsync(new ChangeAccount(Seller, null) { Status = AccountStatus.Frozen })));
                 foreach (var home in Buyers.Select(ledger.ShardOf))
                 {
-                    Assert.Contains(await home.SettingsAsync(default), setting => setting.Name == FreezeNote.NameOf(Seller));
+                    Assert.NotNull(await home.AskAsync(new FindSetting(FreezeNote.NameOf(Seller)), default));
                 }
 
                 break;

@@ -18,8 +18,7 @@ internal static class FreezeNotes
     public static async Task<bool> TryUpdateAsync(AccountId account, IShard own, IShard home, bool mayCreate)
     {
         var name = FreezeNote.NameOf(account);
-        await home.ConfirmAsync(CancellationToken.None);
-        var note = (await home.SettingsAsync(CancellationToken.None)).FirstOrDefault(setting => setting.Name == name);
+        var note = await home.AskAsync(new FindSetting(name), CancellationToken.None);
         if (note is null && !mayCreate)
         {
             return true;

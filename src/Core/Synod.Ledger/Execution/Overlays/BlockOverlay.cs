@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Synod.Ledger;
 
 /// <summary>
@@ -71,7 +69,7 @@ internal sealed partial class BlockOverlay(
     public PendingOverlay Pendings { get; } = new(state.PendingBook);
 
     /// <summary>The settings after the block's entries.</summary>
-    public ImmutableSortedDictionary<string, Setting> Settings { get; private set; } = state.Settings;
+    public SettingBook Settings { get; private set; } = state.SettingBook;
 
     /// <summary>The chart of accounts after the block's entries.</summary>
     public Chart Chart { get; private set; } = state.Chart;
@@ -151,7 +149,8 @@ internal sealed partial class BlockOverlay(
     }
 
     /// <summary>True if an order has the number after that of its member's last one.</summary>
-    public bool IsNext(OrderTaken taken) => taken.Number == MemberRules.LastOrder(Settings, Members!.List.Members[taken.Member]) + 1;
+    public bool IsNext(OrderTaken taken) =>
+        taken.Number == MemberRules.LastOrder(Settings.General, Members!.List.Members[taken.Member]) + 1;
 
     /// <summary>The refusal of an effective date; null if it is allowed.</summary>
     public Refusal? RefusalOfDate(Timestamp date) => date > time ? Refusals.EffectiveInFuture(date, time)
@@ -337,7 +336,7 @@ internal sealed partial class BlockOverlay(
         target.GrantBook.Trim();
         MergeLimitsInto(target.LimitBook);
         target.Closing = Closing;
-        target.Settings = Settings;
+        target.SettingBook = Settings;
         MergeFreezesInto(target);
         target.Chart = Chart;
         target.Stage = ShardStage;
@@ -420,7 +419,7 @@ internal sealed partial class BlockOverlay(
     private void Set(Setting setting)
     {
         _changesSettings = true;
-        Settings = setting.Value.Length == 0 ? Settings.Remove(setting.Name) : Settings.SetItem(setting.Name, setting);
+        Settings = Settings.With(setting);
     }
 
     private Refusal? StageClosing(BooksClosed entry)

@@ -166,9 +166,10 @@ public sealed class ShardState
     /// <summary>The date before which the books are closed.</summary>
     public Closing Closing { get; internal set; }
 
-    /// <summary>The settings by name.</summary>
-    public ImmutableSortedDictionary<string, Setting> Settings { get; internal set; } =
-        ImmutableSortedDictionary.Create<string, Setting>(StringComparer.Ordinal);
+    /// <summary>The settings by name, without the <see cref="FreezeNote"/>s. <see cref="FindSetting"/> finds those too.</summary>
+    public ImmutableSortedDictionary<string, Setting> Settings => SettingBook.General;
+
+    internal SettingBook SettingBook { get; set; } = SettingBook.Empty;
 
     /// <summary>The chart of accounts.</summary>
     public Chart Chart { get; internal set; } = Chart.None;
@@ -256,6 +257,9 @@ public sealed class ShardState
     /// <summary>Finds an open reservation. An expired one is found too, until a block has the entry of its expiry.</summary>
     public bool TryGetPending(TransactionId id, [NotNullWhen(true)] out Reservation? reservation) =>
         PendingBook.TryGet(id, out reservation);
+
+    /// <summary>The setting with a name; null if there is none.</summary>
+    public Setting? FindSetting(string name) => SettingBook.GetValueOrDefault(name);
 
     /// <summary>True if a freeze keeps a scheduled reservation from being posted. <see cref="NextExpiry"/> ignores it meanwhile.</summary>
     public bool HoldsBack(Reservation reservation) => reservation.IsHeldBack(IsFrozen);
@@ -365,7 +369,7 @@ public sealed class ShardState
         Head = Head,
         HeadHash = HeadHash,
         Closing = Closing,
-        Settings = Settings,
+        SettingBook = SettingBook,
         Stage = Stage,
         Deletions = Deletions,
         DirectoryBook = DirectoryBook,
@@ -421,7 +425,7 @@ public sealed class ShardState
     }
 
     private bool IsFrozen(AccountSide side) =>
-        AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(Settings, side);
+        AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(SettingBook, side);
 
     private static Timestamp? Earlier(Timestamp? one, Timestamp? other) => one is null || other < one ? other : one;
 }

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Synod.Ledger;
 
 /// <content>The additions from version 3 on: the closing, changed accounts, settings, later keys, acceptors and deletions.</content>
@@ -51,10 +49,10 @@ public static partial class SnapshotCodec
         }
     }
 
-    private static void WriteSettings(ref ByteWriter writer, ImmutableSortedDictionary<string, Setting> settings)
+    private static void WriteSettings(ref ByteWriter writer, SettingBook settings)
     {
         writer.U32(settings.Count);
-        foreach (var setting in settings.Values)
+        foreach (var setting in settings.InOrder())
         {
             writer.Name(setting.Name);
             writer.Str16(setting.Value);
@@ -64,7 +62,6 @@ public static partial class SnapshotCodec
 
     private static void ReadSettings(ref ByteReader reader, ShardState state)
     {
-        var settings = state.Settings.ToBuilder();
         var before = "";
         var count = reader.U32();
         for (var i = 0u; i < count; i++)
@@ -77,11 +74,10 @@ public static partial class SnapshotCodec
             }
 
             before = setting.Name;
-            settings.Add(setting.Name, setting);
+            state.SettingBook = state.SettingBook.With(setting);
         }
 
-        state.Settings = settings.ToImmutable();
-        if (settings.TryGetValue(Setting.OfChart, out var text))
+        if (state.Settings.TryGetValue(Setting.OfChart, out var text))
         {
             state.Chart = Chart.TryParse(text.Value, out var chart) ? chart : throw reader.Fault("its chart is invalid");
         }

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Synod.Ledger;
 
 /// <summary>
@@ -30,7 +28,7 @@ public sealed class StateCopy
         Ledgers = [.. state.DirectoryBook.InOrder];
         Holds = [.. state.Holds];
         Closing = state.Closing;
-        Settings = state.Settings;
+        Settings = state.SettingBook;
         Deletions = [.. state.DeletionsAfter(0)];
     }
 
@@ -83,7 +81,7 @@ public sealed class StateCopy
 
     internal Closing Closing { get; }
 
-    internal ImmutableSortedDictionary<string, Setting> Settings { get; }
+    internal SettingBook Settings { get; }
 }
 
 /// <summary>
