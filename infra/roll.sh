@@ -8,7 +8,7 @@ set -eu
 cd "$(dirname "$0")/.."
 
 # SiloProtocol.Version of the source beside this script. Silos of two protocols refuse each other.
-protocol=5
+protocol=6
 pause_seconds=5
 # Ten minutes, for the start or the end of a replica.
 most_polls=120
@@ -531,7 +531,7 @@ done
   echo "These silos are beyond SYNOD_SILO_COUNT, and stay as they are:$surplus. 'infra/roll.sh --scale $count' removes them."
 
 find_unlike
-[ -z "$unlike" ] || $together || fail "These silos run a version that cannot work beside this one, such as 1.10:$unlike." \
+[ -z "$unlike" ] || $together || fail "These silos run a version that cannot work beside this one, such as 2.0:$unlike." \
   "The upgrade needs a full stop, so no silo was changed. When you are ready for some minutes of outage, run 'infra/roll.sh --together'."
 
 keep_settings

@@ -107,6 +107,7 @@ public sealed class UnlikeSiloTests : IDisposable
 
     [Theory]
     [InlineData("version 9.0.0 (silo protocol 99)", "synod.protocol=99", "synod.version=9.0.0")]
+    [InlineData("version 2.0.0 (silo protocol 5)", "synod.protocol=5", "synod.version=2.0.0", "synod.format=12")]
     [InlineData("version 1.10.0 (silo protocol 4)", "synod.protocol=4", "synod.version=1.10.0", "synod.format=11")]
     public async Task A_silo_does_not_join_one_of_an_unlike_version_and_names_both(string version, params string[] told)
     {

@@ -3,7 +3,7 @@
 {{- $postgres := not (empty (include "synod.postgres" .)) }}
 {{- $pods := int (ternary (.Values.postgres).silos .Values.machines $postgres) }}
 {{- /* SiloProtocol.Version of the chart's appVersion. The charts of 1.10 and earlier name none. */}}
-{{- $protocol := "5" }}
+{{- $protocol := "6" }}
 {{- $machines := ternary "none" (toString .Values.machines) $postgres }}
 {{- if and $postgres .Values.restore.folder }}
 {{- fail "restore.folder fills volumes. On PostgreSQL, run 'synod restore --store URL' before the install." }}
@@ -14,7 +14,7 @@
 {{- end }}
 {{- /* A single pod ends before its successor starts. */}}
 {{- if and (ne (index .metadata.annotations "synod/protocol" | default "") $protocol) (gt (max $pods .spec.replicas) 1) }}
-{{- $cause := "The pods run a version that cannot work beside this one, such as 1.10, so the upgrade needs a full stop." }}
+{{- $cause := "The pods run a version that cannot work beside this one, such as 2.0, so the upgrade needs a full stop." }}
 {{- $stop := printf "kubectl delete statefulset %s --namespace %s --cascade=foreground" $name $.Release.Namespace }}
 {{- fail (printf "%s Run '%s', which keeps the volumes, and then repeat this command." $cause $stop) }}
 {{- end }}

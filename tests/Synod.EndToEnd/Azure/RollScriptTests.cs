@@ -223,7 +223,7 @@ public sealed class RollScriptTests
     [FactIf(Has.Linux)]
     public async Task Silos_of_another_protocol_are_replaced_only_together()
     {
-        const string Refusal = "such as 1.10: 0 1 2. The upgrade needs a full stop";
+        const string Refusal = "such as 2.0: 0 1 2. The upgrade needs a full stop";
         await using var apps = await Apps.DeployAsync();
         Assert.All(apps.Deployments.Values, silo => Assert.True(silo.Remove("siloProtocol")));
 

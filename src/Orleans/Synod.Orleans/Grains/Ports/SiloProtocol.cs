@@ -17,7 +17,7 @@ public static class SiloProtocol
     /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new query, or a value with a
     /// default at the end of one: an older silo refuses the queries and values that it does not know (<see cref="QueryCodec"/>).
     /// </summary>
-    public const int Version = 5;
+    public const int Version = 6;
 }
 
 /// <summary>The version of Synod in a silo.</summary>
