@@ -31,7 +31,10 @@ public sealed partial class LedgerShards
             ThrowIfMalformed(commands);
         }
 
-        var rounds = new BatchRounds(commands);
+        var referenced = BatchRounds.MayRunTogether(commands)
+            ? ReferencedAccounts.Unknown
+            : await ReferencedAccounts.FindAsync(commands, _router, shards, cancellationToken);
+        var rounds = new BatchRounds(commands, referenced);
         Contention? patience = null;
         try
         {

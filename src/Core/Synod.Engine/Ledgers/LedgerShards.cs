@@ -105,7 +105,8 @@ public sealed partial class LedgerShards(
         }
 
         await RunAsync(batch, across, ids, results).WaitAsync(cancellationToken);
-        return (results, batch.HasAcross && results.HasRefusals ? BatchOrder.FindOvertaken(transactions, results, batch.IsAcross) : []);
+        var mayBeOvertaken = batch.HasAcross && results.HasRefusals;
+        return (results, mayBeOvertaken ? BatchOrder.FindOvertaken(transactions, results, batch.IsAcross, ReferencedAccounts.Unknown) : []);
     }
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
@@ -234,7 +235,21 @@ public sealed partial class LedgerShards(
 
         var hasWaited = new bool[commands.Count];
         var results = await RunAsync(commands, routes, ids, across, steps, hasWaited).WaitAsync(cancellationToken);
-        return (results, BatchOrder.FindOvertaken(commands, results, i => across.ContainsKey(i) || hasWaited[i]));
+        return (results, await FindOvertakenAsync(commands, results, i => across.ContainsKey(i) || hasWaited[i], cancellationToken));
+    }
+
+    // Reads the accounts of the transactions that the commands act on only if they can make a difference.
+    private async ValueTask<IReadOnlyList<int>> FindOvertakenAsync(
+        IReadOnlyList<Command> commands, CommandResult[] results, Func<int, bool> isAcross, CancellationToken cancellationToken)
+    {
+        var suspects = BatchOrder.FindOvertaken(commands, results, isAcross, ReferencedAccounts.Unknown);
+        if (suspects.Count == 0)
+        {
+            return suspects;
+        }
+
+        var referenced = await ReferencedAccounts.FindAsync(commands, _router, shards, cancellationToken);
+        return referenced == ReferencedAccounts.Unknown ? suspects : BatchOrder.FindOvertaken(commands, results, isAcross, referenced);
     }
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives

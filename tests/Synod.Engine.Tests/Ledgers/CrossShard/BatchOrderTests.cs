@@ -65,6 +65,42 @@ public class BatchOrderTests
         Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unrelated_refund_does_not_let_a_line_take_the_money_of_a_later_one(bool isSweep)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var (refund, _) = await ArrangeMoneyAsync(bank, "refund");
+        var wallet = On(2, 1);
+        var early = isSweep
+            ? Pay("early", null, (wallet, On(2, 2), 0)) with { Formulas = new([new Formula(0, 1, 1, wallet, null)]) }
+            : Pay("early", null, (wallet, On(2, 2), 100));
+
+        var results = await bank.Ledger.SubmitAsync([refund, early, Pay("late", null, (On(2, 0), wallet, 100))], default);
+
+        Assert.Equal(["new", isSweep ? "NothingToMove" : "InsufficientFunds", "new"], results.Select(Say));
+        Assert.Equal("100", await bank.BalanceAsync(wallet));
+    }
+
+    [Theory]
+    [InlineData("refund")]
+    [InlineData("post")]
+    [InlineData("capture")]
+    [InlineData("void")]
+    public async Task An_unrelated_line_between_a_refused_line_and_its_repeat_does_not_let_it_take_later_money(string kind)
+    {
+        await using var bank = await StartAsync(Simulated.Time);
+        var (unrelated, _) = await ArrangeMoneyAsync(bank, kind);
+        var wallet = On(2, 1);
+        var early = Pay("early", null, (wallet, On(2, 2), 100));
+
+        var results = await bank.Ledger.SubmitAsync([early, unrelated, early, Pay("late", null, (On(2, 0), wallet, 100))], default);
+
+        Assert.Equal(["InsufficientFunds", "new", "InsufficientFunds", "new"], results.Select(Say));
+        Assert.Equal("100", await bank.BalanceAsync(wallet));
+    }
+
     [Fact]
     public async Task A_refund_can_return_money_that_an_earlier_line_brings()
     {

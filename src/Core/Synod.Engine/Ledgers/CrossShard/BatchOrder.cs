@@ -13,9 +13,10 @@ internal static class BatchOrder
     /// <param name="isAcross">
     /// Whether the command at an index spanned several shards, or waited for one that did. All others keep their order among themselves.
     /// </param>
+    /// <param name="referenced">The accounts of the transactions that the commands act on.</param>
     /// <returns>The indexes of the commands to retry, in order.</returns>
     public static IReadOnlyList<int> FindOvertaken(
-        IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results, Func<int, bool> isAcross)
+        IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results, Func<int, bool> isAcross, ReferencedAccounts referenced)
     {
         if (!results.Any(MayDependOnOrder))
         {
@@ -23,8 +24,8 @@ internal static class BatchOrder
         }
 
         var overtaken = new List<int>();
-        var earlier = new EarlierCommands();
-        var earlierAcross = new EarlierCommands();
+        var earlier = new EarlierCommands(referenced);
+        var earlierAcross = new EarlierCommands(referenced);
         for (var i = 0; i < commands.Count; i++)
         {
             var command = commands[i];
@@ -62,8 +63,10 @@ internal static class BatchOrder
         }
 
         CommandResult[] final = [.. results];
-        var failed = new EarlierCommands();
-        var failedOpenings = new EarlierCommands();
+
+        // No accounts are looked up while a shard is failing. A false match here only makes the caller resend a command.
+        var failed = new EarlierCommands(ReferencedAccounts.Unknown);
+        var failedOpenings = new EarlierCommands(ReferencedAccounts.Unknown);
         for (var i = 0; i < final.Length; i++)
         {
             if (final[i] is CommandResult.Refused refused

@@ -5,7 +5,8 @@ namespace Synod.Engine.Ledgers;
 /// all open commands that <see cref="RoundAdmission"/> lets run concurrently, up to a limit on memory. The others are put off.
 /// </summary>
 /// <param name="commands">The batch, which must be well-formed.</param>
-internal sealed class BatchRounds(IReadOnlyList<Command> commands)
+/// <param name="referenced">The accounts of the transactions that the commands act on. Not used if they may run together.</param>
+internal sealed class BatchRounds(IReadOnlyList<Command> commands, ReferencedAccounts referenced)
 {
     // If so, only memory divides the batch, and a columnar one is never turned into objects.
     private readonly bool _mayRunTogether = MayRunTogether(commands);
@@ -78,7 +79,7 @@ internal sealed class BatchRounds(IReadOnlyList<Command> commands)
             return;
         }
 
-        var review = new RoundReview(_usedIds);
+        var review = new RoundReview(_usedIds, referenced);
         int[] open = [.. numbers.Concat(_putOff).Order()];
         _putOff = [];
         foreach (var number in open)

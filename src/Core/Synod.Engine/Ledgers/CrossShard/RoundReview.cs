@@ -2,13 +2,14 @@ namespace Synod.Engine.Ledgers;
 
 /// <summary>Decides, after one of a batch's rounds, which commands have their final results, and which must run in a later round.</summary>
 /// <param name="usedIds">The ids that are known to belong to transactions. The round's are added.</param>
-internal sealed class RoundReview(HashSet<TransactionId> usedIds)
+/// <param name="referenced">The accounts of the transactions that the commands act on.</param>
+internal sealed class RoundReview(HashSet<TransactionId> usedIds, ReferencedAccounts referenced)
 {
     // The commands that will run in a later round, and may have an effect there.
-    private readonly EarlierCommands _waiting = new();
+    private readonly EarlierCommands _waiting = new(referenced);
 
     // Those, and the commands that may have had an effect in this round.
-    private readonly EarlierCommands _effective = new();
+    private readonly EarlierCommands _effective = new(referenced);
 
     // The round's newest command with a final result, for each kind of command and transaction.
     private readonly Dictionary<(Type Kind, TransactionId? Id), (int Number, Command Command, CommandResult Result)> _answered = [];

@@ -28,6 +28,10 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         return found.TryGetValue(id, out var shard) ? shards[shard] : null;
     }
 
+    /// <summary>Returns the number of the shard that has each transaction. Those that this process does not know are left out.</summary>
+    public ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(
+        IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) => FindHoldersAsync(ids, _anyHeights, cancellationToken);
+
     /// <summary>
     /// Routes each command, and reserves (claims) the new transaction ids. The returned claim is null if there are no new ids. If this
     /// throws, no id stays claimed.
