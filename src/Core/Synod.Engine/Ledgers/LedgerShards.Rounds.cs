@@ -41,9 +41,9 @@ public sealed partial class LedgerShards
             while (!rounds.IsComplete && patience?.IsOver != true)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var (numbers, isFull) = rounds.Begin();
+                var numbers = rounds.Begin();
                 var answers = await SubmitToSeveralAsync(Select(commands, numbers), CancellationToken.None);
-                rounds.End(numbers, answers);
+                var hasAnsweredMuch = rounds.End(numbers, answers);
 
                 // Stop after a failure. Later rounds would run before the failed command's retry, and each could wait just as long for the
                 // same shard.
@@ -53,7 +53,7 @@ public sealed partial class LedgerShards
                 }
 
                 // The timeout limits how long commands wait for each other. It does not limit the size of a batch.
-                if (isFull || patience is null)
+                if (hasAnsweredMuch || patience is null)
                 {
                     patience = _across.NewContention();
                 }

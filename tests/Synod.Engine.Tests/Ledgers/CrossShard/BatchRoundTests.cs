@@ -107,6 +107,27 @@ public class BatchRoundTests
         Assert.Equal("0", await bank.BalanceAsync(On(0, 2)));
     }
 
+    [Fact]
+    public async Task Rounds_that_are_full_of_lines_without_a_final_result_do_not_renew_the_timeout()
+    {
+        const int RefundsPerRound = 128;
+        await using var bank = await StartAsync(Simulated.Time, new ShardOptions());
+        var shop = On(0, 1);
+        var order = Pay("order", null, (On(0, 0), shop, 10));
+        await bank.Ledger.SubmitAsync([order, Pay("payout", null, (shop, On(0, 0), 10))], default);
+        bank.Shards[0].Before = step =>
+            step is SubmitTransaction ? Simulated.PassAsync(bank.Options.SubmitTimeout / 10) : Task.CompletedTask;
+        var refused = Enumerable.Range(1, Lines).Select(amount => Pay("t", null, (shop, On(0, 2), (ulong)amount)));
+        var refunds = Enumerable.Range(0, RefundsPerRound).Select(i => new ReverseTransaction(TransactionId.Parse($"r{i}"), order.Id));
+
+        var results = await bank.Ledger.SubmitAsync([.. refused, .. refunds], default);
+
+        var answered = results.TakeWhile(result => result is CommandResult.Refused).Count();
+        Assert.InRange(answered, 2, 13);
+        Assert.All(results.Skip(answered), result => Assert.True(
+            result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Overloaded } }));
+    }
+
     private static async Task<(string[] Results, int Calls)> SubmitAsync(ShardedBank bank, IReadOnlyList<Command> batch)
     {
         var before = bank.Shards.Sum(shard => shard.Calls);

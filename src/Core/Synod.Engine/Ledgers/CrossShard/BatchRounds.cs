@@ -30,8 +30,8 @@ internal sealed class BatchRounds(IReadOnlyList<Command> commands, ReferencedAcc
     public static bool MayRunTogether(IReadOnlyList<Command> commands) =>
         commands.Count < 2 || (HasDistinctIds(commands) && !ExtendedOptions.HaveReplacements(commands));
 
-    /// <summary>Returns the indexes of the next round's commands in order, and whether the round has reached the limit on memory.</summary>
-    public (int[] Numbers, bool IsFull) Begin()
+    /// <summary>Returns the indexes of the next round's commands in order.</summary>
+    public int[] Begin()
     {
         var admission = new RoundAdmission(_usedIds);
         var round = new List<int>();
@@ -44,7 +44,7 @@ internal sealed class BatchRounds(IReadOnlyList<Command> commands, ReferencedAcc
             Consider(_reached++);
         }
 
-        return ([.. round], IsFull());
+        return [.. round];
 
         bool IsFull() => cost >= MemoryCosts.MaxAcrossShards;
 
@@ -67,16 +67,20 @@ internal sealed class BatchRounds(IReadOnlyList<Command> commands, ReferencedAcc
     /// </summary>
     /// <param name="numbers">The round's commands, from <see cref="Begin"/>.</param>
     /// <param name="results">Their results.</param>
-    public void End(int[] numbers, IReadOnlyList<CommandResult> results)
+    /// <returns>True if the commands that got their final results would fill at least half of a round.</returns>
+    public bool End(int[] numbers, IReadOnlyList<CommandResult> results)
     {
+        const long HalfRound = MemoryCosts.MaxAcrossShards / 2;
+        var answeredCost = 0L;
         if (_mayRunTogether)
         {
             foreach (var (i, number) in numbers.Index())
             {
                 Results.TryAnswer(number, CommandResults.AnswerOf(results, i).WithoutBlock());
+                answeredCost += MemoryCosts.AcrossShards(commands, number);
             }
 
-            return;
+            return answeredCost >= HalfRound;
         }
 
         var review = new RoundReview(_usedIds, referenced);
@@ -88,12 +92,15 @@ internal sealed class BatchRounds(IReadOnlyList<Command> commands, ReferencedAcc
             if (review.FindFinalResult(number, commands[number], inRound < 0 ? null : results[inRound]) is { } result)
             {
                 Results.TryAnswer(number, new Answer(result).WithoutBlock());
+                answeredCost += MemoryCosts.AcrossShards(commands, number);
             }
             else
             {
                 _putOff.Add(number);
             }
         }
+
+        return answeredCost >= HalfRound;
     }
 
     /// <summary>Gives a failure to every command that has no result yet, and returns all results.</summary>
