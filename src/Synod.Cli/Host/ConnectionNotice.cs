@@ -7,6 +7,7 @@ internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutp
     private readonly HashSet<string> _untried = [.. addresses.Select(address => address.Authority)];
     private readonly Lock _lock = new();
     private volatile bool _hasConnected;
+    private bool _isUnavailable;
 
     private bool IsReported => !_hasConnected || reportsOutages();
 
@@ -19,6 +20,7 @@ internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutp
             lock (_lock)
             {
                 _untried.UnionWith(addresses.Select(address => address.Authority));
+                NoteUnavailable(response);
             }
 
             return response;
@@ -34,6 +36,18 @@ internal sealed class ConnectionNotice(IReadOnlyList<Uri> addresses, CommandOutp
             }
 
             throw;
+        }
+    }
+
+    // Behind a proxy, an outage is a response. So is a service that has stopped.
+    private void NoteUnavailable(HttpResponseMessage response)
+    {
+        var status = (int)response.StatusCode;
+        var wasUnavailable = _isUnavailable;
+        _isUnavailable = status is 502 or 503 or 504;
+        if (_isUnavailable && !wasUnavailable && reportsOutages())
+        {
+            output.Note($"The service is unavailable (HTTP {status}). 'synod status' may say why. Retrying; press Ctrl+C to stop.");
         }
     }
 

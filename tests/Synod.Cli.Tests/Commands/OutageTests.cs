@@ -1,3 +1,4 @@
+using System.Net;
 using Synod.Client;
 
 namespace Synod.Cli.Tests;
@@ -12,9 +13,10 @@ public sealed class OutageTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Theory]
-    [InlineData("watch", "&wait=8", "during")]
-    [InlineData("mirror --to FILE", "/blocks", "is up to date")]
-    public async Task A_command_that_follows_a_ledger_outlasts_an_outage(string command, string request, string word)
+    [InlineData("watch", "&wait=8", "during", false)]
+    [InlineData("watch", "&wait=8", "during", true)]
+    [InlineData("mirror --to FILE", "/blocks", "is up to date", false)]
+    public async Task A_command_that_follows_a_ledger_outlasts_an_outage(string command, string request, string word, bool hasProxy)
     {
         await using var server = await RunningServer.StartAsync(_directory.Data);
         await server.OpenBankAsync();
@@ -22,16 +24,18 @@ public sealed class OutageTests : IDisposable
 
         var run = await CliRun.Of(
             CliRun.Split(line),
-            () => new Outage(request, () => server.RunAsync("transfer --debit cash --credit customers:42 --amount 1.00 --id during")),
+            () => new Outage(request, hasProxy, PayAsync),
             retry: Impatient,
             until: word);
 
         Assert.True(run.Code == ExitCode.Interrupted && run.Out.Contains(word, StringComparison.Ordinal), run.ToString());
-        Assert.Contains("Cannot connect", run.Error, StringComparison.Ordinal);
+        Assert.Contains(hasProxy ? "unavailable (HTTP 502)" : "Cannot connect", run.Error, StringComparison.Ordinal);
+
+        Task PayAsync() => server.RunAsync("transfer --debit cash --credit customers:42 --amount 1.00 --id during");
     }
 
     /// <summary>Refuses the first connections for requests with a given part, and does something during the first refusal.</summary>
-    private sealed class Outage(string part, Func<Task> meanwhile) : DelegatingHandler(new SocketsHttpHandler())
+    private sealed class Outage(string part, bool hasProxy, Func<Task> meanwhile) : DelegatingHandler(new SocketsHttpHandler())
     {
         private const int Refusals = 20;
 
@@ -46,9 +50,14 @@ public sealed class OutageTests : IDisposable
                 await meanwhile();
             }
 
-            return number <= Refusals
-                ? throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused")
-                : await base.SendAsync(request, cancellationToken);
+            if (number > Refusals)
+            {
+                return await base.SendAsync(request, cancellationToken);
+            }
+
+            return hasProxy
+                ? new HttpResponseMessage(HttpStatusCode.BadGateway)
+                : throw new HttpRequestException(HttpRequestError.ConnectionError, "Connection refused");
         }
     }
 }

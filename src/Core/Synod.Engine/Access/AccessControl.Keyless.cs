@@ -20,7 +20,7 @@ public sealed partial class AccessControl
 {
     /// <summary>Describes <see cref="KeylessCallers.OwnMachine"/> to a refused caller, after the words "serves only".</summary>
     public const string OwnCallers = "its own machine: programs of its own user or root, without a proxy, and not by HTTP/1.0. "
-        + "In a container, only its own loopback address counts.";
+        + "In a container, only its own loopback address counts, so a silo needs --advertise 127.0.0.1.";
 
     private readonly CancellationTokenSource _firstKey = new();
 
