@@ -62,6 +62,22 @@ public class DeletionTests
     }
 
     [Fact]
+    public async Task A_purge_does_not_drop_a_scheduled_transaction_that_a_freeze_holds_back()
+    {
+        await using var machine = new Machine { Options = NoGrace };
+        var server = await machine.StartWithBankAsync();
+        var scheduled = new PendingTerms { PostAt = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1)) };
+        await machine.SubmitAsync(server, [Pay("rent", "world", "a", 1, scheduled)]);
+        await machine.SubmitAsync(server, [new ChangeAccount(AccountId.Parse("world"), null) { Status = AccountStatus.Frozen }]);
+        await server.Deletions.DeleteAsync(Bank, default);
+        await machine.Time.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        var refused = await Assert.ThrowsAsync<RefusedException>(() => server.Deletions.PurgeAsync(Bank, default).AsTask());
+
+        Assert.Contains("scheduled transactions. Open: 1.", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Requests_that_do_not_fit_write_nothing()
     {
         await using var machine = new Machine();

@@ -215,7 +215,8 @@ public sealed partial class LedgerDeletions
         {
             throw Conflict(
                 $"A purge of the ledger '{ledger.Info.Name}' would drop its scheduled transactions. Open: {open}. Wait until they have "
-                + "posted, or undelete the ledger and void them. To drop them, purge with force=true (--force in the CLI).");
+                + "posted, unless a freeze holds them back, or undelete the ledger and void them. To drop them, purge with force=true "
+                + "(--force in the CLI).");
         }
     }
 

@@ -1,11 +1,11 @@
 namespace Synod.Engine.Shards;
 
-/// <summary>Counts the open scheduled transactions that a shard coordinates.</summary>
+/// <summary>Counts the open scheduled transactions that a shard coordinates, including those that a freeze holds back.</summary>
 internal sealed record CountScheduled : ShardQuery<int>
 {
     internal override async ValueTask<int> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        return shard.Read(state => state.PendingByExpiry.Count(reservation => reservation.PostsWhenDue));
+        return shard.Read(state => state.PendingIds.Count(id => state.TryGetPending(id, out var open) && open.PostsWhenDue));
     }
 }
