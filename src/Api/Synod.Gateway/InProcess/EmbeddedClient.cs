@@ -177,11 +177,20 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             schedule ??= Begin();
             if (!ClientExceptions.IsPassing(failure) || !await schedule.WaitAsync(null, cancellationToken))
             {
-                // A refusal by the ledger's rules is final for this id, regardless of earlier attempts.
-                throw unknown is not null && failure is SynodProblemException { Status: >= 429 } ? unknown : failure;
+                throw unknown is null ? failure : AfterUnknown(unknown, failure);
             }
         }
     }
+
+    /// <summary>The failure of a call whose earlier attempt may have been applied.</summary>
+    private static SynodException AfterUnknown(SynodOutcomeUnknownException unknown, SynodException last) => last switch
+    {
+        SynodProblemException { Status: >= 429 } => unknown,
+
+        // A refusal by the ledger's rules is final for this id. A change has no id, so it must not begin again with a newer revision.
+        SynodProblemException refusal => new SynodProblemException(refusal.Status, refusal.Problem) { FollowsUnknown = true },
+        _ => last,
+    };
 
     private RetrySchedule Begin() => new(options.Retry, options.Clock, options.Jitter);
 
