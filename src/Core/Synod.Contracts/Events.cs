@@ -88,7 +88,7 @@ public sealed record EventFilter([property: DataMember] string Prefix, [property
 /// <param name="Account">The account.</param>
 /// <param name="Asset">Its asset.</param>
 /// <param name="Before">The posted balance before the entry.</param>
-/// <param name="Balance">The posted balance after it. Amounts that it returns to expired grants are left out, since they lapse.</param>
+/// <param name="Balance">The posted balance after it. Amounts that it refunds to expired grants are left out, since they lapse.</param>
 /// <param name="Available">
 /// The posted balance after the entry, less the amounts of pending transactions. Prepared legs (funds set aside for cross-shard
 /// transactions) are not subtracted, because the figure comes from the account's statement, which does not show them.

@@ -144,10 +144,10 @@ public class LapseTests
     }
 
     [Theory]
-    [InlineData("void", "102 100 100", "100 100 100")]
-    [InlineData("timeout", "102 100 100", "100 100 100")]
-    [InlineData("replacement", "102 101 101", "101 100 100", "100 100 100")]
-    public async Task The_event_of_a_release_to_an_expired_grant_has_the_balance_after_the_lapse(string end, params string[] expected)
+    [InlineData("void", "102 102 100", "102 100 100")]
+    [InlineData("timeout", "102 102 100", "102 100 100")]
+    [InlineData("replacement", "102 102 101", "102 101 100", "101 100 100")]
+    public async Task A_release_to_an_expired_grant_leaves_the_balance_with_its_lapse(string end, params string[] expected)
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
@@ -165,13 +165,13 @@ public class LapseTests
         await Simulated.RunUntilIdleAsync();
 
         Assert.Equal(expected, (await ReadBalancesAsync(server, crosses: null))[^expected.Length..]);
-        Assert.Equal(2, (await ReadBalancesAsync(server, crosses: 101)).Length);
+        Assert.Equal(["100 102 102", expected[^1]], await ReadBalancesAsync(server, crosses: 101, EventKinds.Posted));
     }
 
     // The balance before each event of the account, the one after it, and the available amount.
-    private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses)
+    private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses, EventKinds kinds = EventKinds.All)
     {
-        var filter = new EventFilter("a", EventKinds.All).WithBalances(balances: true, crosses);
+        var filter = new EventFilter("a", kinds).WithBalances(balances: true, crosses);
         var page = await server.AskAsync(Bank, new ReadEvents(filter, [], 100), default);
         var changes = page.Events.SelectMany(happened => happened.Balances!).Where(change => change.Account.Value == "a");
         return [.. changes.Select(change => $"{change.Before} {change.Balance} {change.Available}")];

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// Finds the lapses that follow a refund or a release to expired grants. They share its block, so the holder never had those amounts,
-/// and the balances of events leave them out.
+/// Finds the lapses that follow a refund or a release to expired grants. They share its block, so the holder could never spend those
+/// amounts, and the balances of events leave them out.
 /// </summary>
 /// <remarks>
 /// A <i>run</i> is an entry together with those that accompany it: a successor, warnings, freezings and lapses.
@@ -29,7 +29,10 @@ internal sealed class ImmediateLapses(ShardReads shard)
         }
     }
 
-    /// <summary>The effect of a noted entry on an account, as if the lapses of its run were posted with the run's first entry.</summary>
+    /// <summary>
+    /// The effect of a noted entry on an account, as if the lapses of its run were posted with the run's first entry. After a release, that
+    /// holds only for the available amount: the reserved amount was in the posted balance, and the lapse's own event takes it out.
+    /// </summary>
     public BalanceChange SubtractFrom(BalanceChange change, ulong index)
     {
         if (!_runs.TryGetValue(index, out var run))
@@ -38,6 +41,11 @@ internal sealed class ImmediateLapses(ShardReads shard)
         }
 
         var lapsingAfter = run.SumFrom(index + 1, change.Account);
+        if (run.IsRelease)
+        {
+            return change with { Available = change.Available - lapsingAfter };
+        }
+
         return change with
         {
             Before = index == run.First ? change.Before : change.Before - run.SumFrom(index, change.Account),
@@ -46,7 +54,7 @@ internal sealed class ImmediateLapses(ShardReads shard)
         };
     }
 
-    private sealed record Run(ulong First, ulong Last, IReadOnlyList<(ulong Index, Transfer Transfer)> Lapses)
+    private sealed record Run(ulong First, ulong Last, bool IsRelease, IReadOnlyList<(ulong Index, Transfer Transfer)> Lapses)
     {
         public BigInteger SumFrom(ulong index, AccountId holder) => Lapses
             .Where(lapse => lapse.Index >= index && lapse.Transfer.Debit == holder)
@@ -81,7 +89,8 @@ internal sealed class ImmediateLapses(ShardReads shard)
                 lapses.RemoveAll(lapse => !holders.Contains(lapse.Transfer.Debit));
             }
 
-            return new Run(first, last, lapses);
+            var isRelease = await FindAsync(first) is ResolutionEntry;
+            return new Run(first, last, isRelease, lapses);
         }
 
         private async ValueTask<bool> AccompaniesAsync(ulong index) =>
