@@ -69,7 +69,7 @@ internal static class GrantBugs
             new SourceEdit(Decider, "var change in byTransfer[i]", "var change in byTransfer[i].Reverse()")),
         Of(
             "posting-skips-the-draw", "A plain payment in columns takes the fast path, and draws nothing.",
-            new SourceEdit(Draft, "|| DebitsGrants(transactions, number)", "")),
+            new SourceEdit($"{Draft}.InvolvesGrants", "Overlay.Grants.Of(transfer.Debit).Count > 0 ||", "")),
         Of(
             "step-skips-the-draw", "A plain payment to another shard is decided from its bytes, and draws nothing.",
             new SourceEdit(Draft, "|| DebitsGrants(steps.Transactions, number)", "")),

@@ -192,18 +192,20 @@ public sealed partial class BlockDraft
         return true;
     }
 
-    /// <summary>True if a transaction of a batch credits a holder whose due entries must come first, as they do for a command.</summary>
-    private bool CreditsHolderBehind(TransactionBatch transactions, int number)
+    /// <summary>True if a holder's due entries must precede a credit. Nothing is due in a draft on an undecided block.</summary>
+    private bool MustCatchUp(AccountId id) => !Overlay.Grants.AreNone && _before is null && IsBehind(id);
+
+    /// <summary>True if a transaction of a batch debits an account that has grants, or credits a holder that must catch up.</summary>
+    private bool InvolvesGrants(TransactionBatch transactions, int number)
     {
-        // Nothing is due in a draft on an undecided block.
-        if (Overlay.Grants.AreNone || _before is not null)
+        if (Overlay.Grants.AreNone)
         {
             return false;
         }
 
         foreach (ref readonly var transfer in TransfersOf(transactions, number))
         {
-            if (IsBehind(transfer.Credit))
+            if (Overlay.Grants.Of(transfer.Debit).Count > 0 || MustCatchUp(transfer.Credit))
             {
                 return true;
             }

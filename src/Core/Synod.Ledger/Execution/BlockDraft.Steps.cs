@@ -56,7 +56,7 @@ public sealed partial class BlockDraft
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length)
             || Overlay.MayKnow(id, idHash, history)
             || Overlay.Elsewhere(transfer.Debit) != home
-            || CreditsHolderBehind(steps.Transactions, number)
+            || MustCatchUp(transfer.Credit)
             || !Overlay.Accounts.HasAsset(fetched.Credit, asset)
             || !Overlay.Accounts.MayCredit(fetched.Credit, fetched.Amount, Overlay.Holds, out _))
         {

@@ -118,10 +118,7 @@ public sealed partial class BlockDraft
         RequireLedger();
         index = NextIndex;
         other = null;
-        if (!transactions.IsPosting(number)
-            || !IsNew(transactions, number, history)
-            || DebitsGrants(transactions, number)
-            || CreditsHolderBehind(transactions, number))
+        if (!transactions.IsPosting(number) || !IsNew(transactions, number, history) || InvolvesGrants(transactions, number))
         {
             // Repeats, draws and lapses need the whole command, and the previous block must be decided first.
             return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
