@@ -78,12 +78,13 @@ internal sealed class MendCommand
     {
         // The reader refuses a directory without a store. It also supplies the index: a writer's index would fence a running server.
         await using var reader = SqliteStoreReader.Open(path);
-        if (!session.Has(_key) && !File.Exists(new StoreInDirectory(path).SigningKeyPath))
+        var key = session.Has(_key) ? session.Get(_key) : new StoreInDirectory(path).SigningKeyPath;
+        if (!session.Has(_key) && !File.Exists(key))
         {
             throw CliException.Usage($"'{path}' has no signing key. Name the server's with --key.");
         }
 
-        await using var store = SqliteStoreDirectory.OpenAnyOrCreate(path, null, null, session.Host.Clock, session.Get(_key));
+        await using var store = SqliteStoreDirectory.OpenAnyOrCreate(path, null, null, session.Host.Clock, key);
         FormatOptions.NoteRaise(session, reader.Format);
         var tables = SqliteSlotStore.MendAlarms([.. store.Acceptors.Select(acceptor => acceptor.Store).OfType<SqliteSlotStore>()]);
         var report = await MendVotesAsync(session, source, store.Sets, reader.Keys, reader.Index, checkpoints: null);

@@ -100,6 +100,29 @@ public sealed class AcceptorCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task A_rebuilt_directory_that_gets_its_acceptor_before_its_first_start_is_not_set_back()
+    {
+        await using (var server = await RunningServer.StartAsync(_scratch.Data))
+        {
+            await server.OpenBankAsync();
+            await RunAsync($"add --at {_scratch["disk2"]} --at {_scratch["disk3"]}");
+        }
+
+        // A store is remembered from its first API key on.
+        await Following.RunAsync("", $"key create ops --may administer --data {_scratch.Data}");
+        await (await RunningServer.StartCopyAsync(_scratch.Data)).DisposeAsync();
+        Directory.Move(_scratch.Data, _scratch["lost"]);
+        Directory.CreateDirectory(_scratch.Data);
+        File.Copy(_scratch["disk3/synod.json.copy"], Manifest);
+        File.Copy(_scratch["lost/signing.key"], Path.Combine(_scratch.Data, "signing.key"));
+
+        await RunAsync("replace 1 --no-wait");
+
+        Assert.NotEmpty(Directory.GetFiles(_scratch.Data, "acceptor-*.db"));
+        await (await RunningServer.StartCopyAsync(_scratch.Data)).DisposeAsync();
+    }
+
+    [Fact]
     public async Task An_older_description_makes_no_number_twice_and_is_named_by_a_backup()
     {
         await MakeStoreAsync();

@@ -54,6 +54,19 @@ public sealed class RestoredKeyTests : IAsyncLifetime, IDisposable
         await RunAsync("", $"mend --data {_scratch.Data} --key {Outside}");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_repair_before_the_first_start_leaves_the_key_where_it_is(bool namesKey)
+    {
+        await RunAsync("", $"{Replace} --key {Original}");
+
+        await RunAsync("", namesKey ? $"mend --data {Restored} --key {Original}" : $"mend --data {Restored}");
+
+        Assert.False(HasPrivateKey());
+        Assert.Empty(await OpenAsync(key: null));
+    }
+
     [Fact]
     public async Task A_first_start_without_a_key_copies_the_one_that_the_restore_named()
     {

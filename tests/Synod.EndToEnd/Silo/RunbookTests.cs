@@ -251,6 +251,10 @@ public sealed class RunbookTests(ITestOutputHelper output) : IDisposable
         await second.EndAsync($"{Survives}: 3 of 3");
         await payers.AssertAllPaidAsync(again.Url, key);
         await CliRun.AssertAuditAsync(_scratch.Data);
+        await again.KillAsync();
+
+        await using var restarted = await ServerProcess.StartAsync(_scratch.Data);
+        await payers.AssertAllPaidAsync(restarted.Url, key);
     }
 
     private static async Task SealALedgerAsync(bool hasKeyLog, string server)

@@ -45,6 +45,91 @@ public sealed partial class DirectoryGuardTests : StoreDirectoryTest
     }
 
     [Fact]
+    public async Task A_key_that_is_provided_again_without_its_memory_begins_no_store_at_the_same_path()
+    {
+        var key = Beside("signing.key");
+        await DirectoryStore.Open(Root, null, null, key, rules: Production).DisposeAsync();
+        Directory.Delete(key + ".memory", recursive: true);
+        Directory.Move(Root, Beside("unmounted"));
+
+        var refusal = Assert.Throws<StoreDirectoryException>(() => DirectoryStore.Open(Root, null, null, key, rules: Production));
+
+        Assert.Matches("remembers the store .* give --key a new file, and name another directory", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_key_keeps_its_memory_when_its_folder_becomes_writable()
+    {
+        var key = Beside("signing.key");
+        await File.WriteAllTextAsync(key + ".memory", "No folder can be made here.");
+        await DirectoryStore.Open(Root, null, null, key).DisposeAsync();
+        File.Delete(key + ".memory");
+
+        var refusal = Assert.Throws<StoreDirectoryException>(() => DirectoryStore.Open(Beside("second"), null, null, key));
+
+        Assert.Contains("remembers the store", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_store_under_the_mount_point_is_refused_until_the_memory_is_deleted()
+    {
+        await SqliteStoreDirectory.OpenOrCreate(Root, null, null, new FakeTimeProvider(DateTimeOffset.UnixEpoch)).DisposeAsync();
+        await SqliteStoreDirectory.OpenOrCreate(Beside("stale"), null, null, new FakeTimeProvider()).DisposeAsync();
+        await ServeAsync(Production);
+        Directory.Move(Root, Beside("unmounted"));
+        Directory.Move(Beside("stale"), Root);
+
+        var refusal = Refusal(Production);
+
+        Assert.Matches("has the store .* remembers the store .* Mount the volume", refusal);
+        Directory.Delete(Deletion().Match(refusal).Groups["memory"].Value, recursive: true);
+        Assert.Empty(await ServeAsync(Production));
+    }
+
+    [Fact]
+    public async Task A_store_that_was_restored_beside_the_serving_one_may_take_its_path()
+    {
+        await ServeAsync(Production);
+        await SqliteStoreDirectory.OpenOrCreate(Beside("restored"), null, null, TimeProvider.System).DisposeAsync();
+        await ServeAsync(Production);
+        Directory.Move(Root, Beside("former"));
+        Directory.Move(Beside("restored"), Root);
+
+        Assert.Empty(await ServeAsync(Production));
+    }
+
+    [Fact]
+    public async Task A_restored_store_that_was_replaced_is_refused_before_it_has_copied_its_key()
+    {
+        const string Origin = "example.com/ledgers";
+        var key = Beside("later/signing.key");
+        await SqliteStoreDirectory.OpenOrCreate(Beside("later"), null, Origin, TimeProvider.System).DisposeAsync();
+        SqliteStoreDirectory.Promote(Beside("later"), new Proofs.Timeline(7));
+        await DirectoryStore.Open(Beside("later"), null, null, rules: Production).DisposeAsync();
+
+        await SqliteStoreDirectory.RestoreAsync(
+            Root, 1, StoreFormats.Newest, (Origin, Proofs.Timeline.First, key), TimeProvider.System, _ => Task.CompletedTask,
+            _ => Task.CompletedTask, leavesKey: true);
+
+        Assert.Contains("was replaced", Refusal(Production), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_container_warns_of_a_memory_that_its_store_would_outlast()
+    {
+        await ServeAsync(Production);
+
+        Assert.Contains("is on no volume", Assert.Single(WarningsOf(Production, IsMemory)), StringComparison.Ordinal);
+        Assert.Empty(WarningsOf(Production with { MustExist = true }, IsMemory));
+        Assert.Empty(WarningsOf(Production, _ => true));
+
+        static bool IsMemory(string path) => path.EndsWith(".synod-state", StringComparison.Ordinal);
+
+        IEnumerable<string> WarningsOf(DirectoryRules rules, Func<string, bool> isLost) =>
+            new DirectoryGuard(Root, key: null, rules) { IsLostWithContainer = isLost }.Warnings;
+    }
+
+    [Fact]
     public async Task A_deployed_application_begins_anew_only_after_the_memory_is_deleted()
     {
         await ServeAsync(Production);

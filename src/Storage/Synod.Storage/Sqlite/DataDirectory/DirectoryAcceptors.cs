@@ -221,6 +221,12 @@ public sealed class DirectoryAcceptors : StoreAcceptors, IAsyncDisposable
                     throw Overtaken();
                 }
 
+                if (_files.OwnVotes is [])
+                {
+                    // A directory that replaces a lost disk has no counter, and would look set back as soon as it has votes.
+                    RollbackCounter.Overtake(_files, TimeProvider.System);
+                }
+
                 requested.Incoming.ToList().ForEach(Create);
                 CopyCheck.Record(_files, _files.OwnVotes);
             }

@@ -40,6 +40,9 @@ internal sealed class DirectoryGuard
     /// <summary>What the guard has done by itself, and why the next start may not notice a lost store.</summary>
     public IEnumerable<string> Warnings => new[] { _promotion, FindMemoryWarning() }.OfType<string>();
 
+    /// <summary>True for a path whose files are lost with this process's container.</summary>
+    public Func<string, bool> IsLostWithContainer { get; init; } = Volumes.IsLostWithContainer;
+
     private bool IsDevelopment => _rules.IsDevelopment == true;
 
     // Any other store is a developer's, and may be deleted.
@@ -113,13 +116,13 @@ internal sealed class DirectoryGuard
             return null;
         }
 
-        // A key beside the directory may be on the same volume, and be lost with its memory.
-        var hasKeySurvived = _isKeyOutside && (File.Exists(_key) || Directory.Exists(_memory?.Folder));
-        var atPlace = hasKeySurvived ? null : _place?.FindEarlier();
+        // The key's memory may have been lost too, even if the key is back.
+        var atPlace = _place?.FindEarlier();
         RememberedStore[] earlier = [.. new[] { _memory?.FindEarlier(origin), atPlace }.OfType<RememberedStore>()];
         if (earlier.Length > 0)
         {
-            return StoreOptions.Lost(_files.Root, earlier, atPlace is null ? "give --key a new file" : "name another directory");
+            var otherPlace = _isKeyOutside ? "give --key a new file, and name another directory" : "name another directory";
+            return StoreOptions.Lost(_files.Root, earlier, atPlace is null ? "give --key a new file" : otherPlace);
         }
 
         if (_rules.IsDevelopment == false && !Path.IsPathFullyQualified(_path))
@@ -143,6 +146,12 @@ internal sealed class DirectoryGuard
         }
 
         var manifest = StoreManifest.Require(_files);
+        if (_place?.FindDisplaced(manifest) is { } displaced)
+        {
+            return $"'{_files.Root}' has the store {manifest.StoreId}, but {displaced} at this path. Mount the volume, or correct the "
+                + $"location, to get those books. If you have put the other store there on purpose, delete '{displaced.Memory}'.";
+        }
+
         var refusal = _memory is null ? null : FindLaterState(manifest, _memory);
         var isAccepted = IsDevelopment || (_rules.AcceptCopy is { } code && code == CopyCode.Of(_files, _memory));
         if (isAccepted && (refusal is not null || CopyCheck.IsCopy(_files)))
@@ -182,6 +191,13 @@ internal sealed class DirectoryGuard
         if (IsNew || _rules.MustExist || !IsRememberedByKey)
         {
             return null;
+        }
+
+        // A store that is lost with the container is one to throw away.
+        if (MemoryFolder is { } folder && IsLostWithContainer(folder) && !IsLostWithContainer(_files.Root))
+        {
+            return $"'{folder}' is on no volume and ends with this container, so a lost store may go unnoticed at a start. "
+                + "Mount a volume at a folder above it, such as the user's home, or set --must-exist (MustExist in .NET).";
         }
 
         if (_isKeyOutside)

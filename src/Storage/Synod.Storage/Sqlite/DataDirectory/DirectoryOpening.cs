@@ -71,7 +71,12 @@ internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
         try
         {
             Recognise(signer);
-            RestoredKey.Forget(files);
+
+            // A repair is not the first start, which decides where the key belongs.
+            if (RefusesCopy)
+            {
+                RestoredKey.Forget(files);
+            }
         }
         catch
         {

@@ -5,7 +5,7 @@ namespace Synod.Storage.Sqlite;
 
 /// <summary>
 /// The stores that a signing key has served. The folder outlasts a lost volume or database, which would otherwise look like the place for a
-/// new store. It is beside the key's file if files last there, and otherwise in the user's <see cref="StateFolder"/>.
+/// new store. It begins beside the key's file if files last there, and otherwise in the user's <see cref="StateFolder"/>.
 /// </summary>
 /// <remarks>
 /// The list is read at the construction. Do that before looking for the store, since another process may create and list it meanwhile.
@@ -39,13 +39,13 @@ public sealed class KeyMemory
     {
         var keys = ListIds(key);
         var beside = Path.GetFullPath(key) + ".memory";
-        if (Directory.Exists(beside) || Volumes.KeepsFiles(beside))
+        if (Directory.Exists(beside) || FindInStateFolder(Path.GetFullPath(key), keys) is not { } inState)
         {
             return new KeyMemory(beside, keys);
         }
 
-        var inState = FindInStateFolder(Path.GetFullPath(key), keys);
-        return new KeyMemory(inState is not null && (Directory.Exists(inState) || Volumes.IsWritable(inState)) ? inState : beside, keys);
+        var isInState = Directory.Exists(inState) || (!Volumes.KeepsFiles(beside) && Volumes.IsWritable(inState));
+        return new KeyMemory(isInState ? inState : beside, keys);
     }
 
     /// <summary>The memory of a data directory's key; null for one inside it that does not exist yet, or has no state folder.</summary>
@@ -59,7 +59,8 @@ public sealed class KeyMemory
             return Of(key);
         }
 
-        var keys = ListIds(key);
+        // The first start after a restore has yet to copy the key into the directory.
+        var keys = ListIds(File.Exists(key) ? key : FindRestored(root) ?? key);
         return FindInStateFolder(root, keys) is { } folder ? new KeyMemory(folder, keys) : null;
     }
 
@@ -113,6 +114,19 @@ public sealed class KeyMemory
         {
             // The opening of the store reports it.
             return [];
+        }
+    }
+
+    private static string? FindRestored(string root)
+    {
+        try
+        {
+            return RestoredKey.Find(root);
+        }
+        catch (Exception error) when (NoteFile.IsOfTheDisk(error))
+        {
+            // The opening of the store reports it.
+            return null;
         }
     }
 

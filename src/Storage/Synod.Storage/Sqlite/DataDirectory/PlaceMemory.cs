@@ -14,6 +14,7 @@ internal sealed class PlaceMemory
 
     private readonly string _root;
     private readonly MemoryFile<Place> _file;
+    private readonly DateTimeOffset _startedAt = TimeProvider.System.GetUtcNow();
 
     private PlaceMemory(string root, string state)
     {
@@ -40,17 +41,24 @@ internal sealed class PlaceMemory
         var place => new RememberedStore(Folder, place.Id),
     };
 
+    /// <summary>The store that should be in the directory instead of the one that is; null if that one may serve.</summary>
+    /// <remarks>A store that was created since may be a restored one. An older one may have lain under the volume's mount point.</remarks>
+    public RememberedStore? FindDisplaced(StoreManifest found) =>
+        _file.AtStart is { } place && place.Id != found.StoreId && found.CreatedAt < place.Since ? FindEarlier() : null;
+
     /// <summary>Notes a store that no new one may follow.</summary>
-    public void Remember(string store) => _file.Save(new Place(_root, store));
+    public void Remember(string store) => _file.Save(PlaceOf(store));
 
     /// <summary>Notes a store that its user may delete. A new one is refused only while the store's volume is not mounted.</summary>
     public void RememberVolume(string store)
     {
         if (Volumes.MountPointOf(_root) is { } point && point != Volumes.MountPointOf(Folder))
         {
-            _file.Save(new Place(_root, store, point));
+            _file.Save(PlaceOf(store) with { MountPoint = point });
         }
     }
 
-    private sealed record Place(string Path, string Id, string? MountPoint = null);
+    private Place PlaceOf(string store) => new(_root, store, _file.AtStart is { } known && known.Id == store ? known.Since : _startedAt);
+
+    private sealed record Place(string Path, string Id, DateTimeOffset Since, string? MountPoint = null);
 }
