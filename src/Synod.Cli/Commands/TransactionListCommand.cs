@@ -29,9 +29,7 @@ internal static class TransactionListCommand
         var sum = AmountOption("--sum", "With --asset: only transactions with this total, over all their transfers.");
         var posted = new Option<bool>("--posted-amounts") { Description = "If false, match the amounts reserved, and not those posted." };
         var dates = new PeriodOptions();
-        var order = Parsed.OneOf<StatementOrder?>(
-            "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.",
-            [("desc", StatementOrder.NewestFirst), ("effective", StatementOrder.NewestDateFirst)]);
+        var order = OrderOption();
         var lines = new ListOptions("transactions");
         var command = new Command("list", "List transactions, newest first.")
         {
@@ -105,6 +103,10 @@ internal static class TransactionListCommand
             ("posted", TransactionStatus.Posted), ("pending", TransactionStatus.Pending), ("voided", TransactionStatus.Voided),
             ("expired", TransactionStatus.Expired),
         ]);
+
+    private static Option<StatementOrder?> OrderOption() => Parsed.OneOf<StatementOrder?>(
+        "--order", "Sort newest first, by recording time or by effective date. Date filters imply effective.",
+        [("desc", StatementOrder.NewestFirst), ("effective", StatementOrder.NewestDateFirst)]);
 
     private static TransactionId IdOf(string text) =>
         TransactionId.TryParse(text, out var id) ? id : throw CliException.Usage($"'{text}' is not a valid transaction id.");

@@ -6,6 +6,9 @@ using Newtonsoft.Json.Linq;
 
 namespace Synod.Orleans.Tests.States;
 
+// Applications have members without an id too, and the storage must cope with them.
+#pragma warning disable ORLEANS0004
+
 [GenerateSerializer]
 internal sealed class Holder<T>
 {

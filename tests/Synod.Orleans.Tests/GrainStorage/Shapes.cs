@@ -5,6 +5,9 @@ using Synod.Ledger;
 
 namespace Synod.Orleans.Tests.States;
 
+// Applications have members without an id too, and the storage must cope with them.
+#pragma warning disable ORLEANS0004
+
 // The shapes of state that applications write.
 
 public enum Tier

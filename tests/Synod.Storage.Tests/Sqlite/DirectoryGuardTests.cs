@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Time.Testing;
-using Synod.Hosting;
+using Synod.Ledger;
 
 namespace Synod.Storage.Sqlite.Tests;
 
