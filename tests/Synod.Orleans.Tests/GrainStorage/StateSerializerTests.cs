@@ -7,6 +7,7 @@ using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 using Orleans.Serialization;
 using Orleans.Storage;
+using Orleans.Versions.Compatibility;
 using Synod.Ledger;
 using Synod.Orleans.Testing;
 
@@ -118,6 +119,102 @@ public sealed class StateSerializerTests(StateSerializerTests.Silo silo) : IClas
         Assert.Equal(1, silo.State.Deserialize<Encapsulated>(writer.Serialize(new Encapsulated()))!.Counts["FIRST"]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_object_that_a_view_shows_comes_back_although_its_constructor_takes_members(bool isOldRow)
+    {
+        var saved = new WithViews();
+        saved.Purse.Balance = 5;
+        saved.Choose(new Plan(Calls: 9));
+
+        var back = Reload(saved, isOldRow);
+
+        Assert.Equal(("EUR", 5m, 9), (back.Purse.Currency, back.Purse.Balance, back.Current.Calls));
+        Assert.Equal(new Plan(), WithViews.Free);
+    }
+
+    [Fact]
+    public void A_private_list_can_still_change_after_an_old_row_has_shown_it_as_read_only()
+    {
+        var saved = new Guarded();
+        saved.Add(1);
+
+        var back = Reload(saved, isOldRow: true);
+        back.Add(2);
+
+        Assert.Equal("1,2", string.Join(',', back.Wrapped));
+        Assert.Equal("1,2", string.Join(',', back.Copied));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_private_copy_of_an_argument_keeps_its_comparer(bool isOldRow) =>
+        Assert.True(Reload(new Tagged(["new"]), isOldRow).Tags.IsSupersetOf(["NEW"]));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_renamed_property_reaches_its_parameter(bool isOldRow) => Assert.Equal("a", Reload(new Sku("a"), isOldRow).Code);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Collections_with_the_factories_of_FSharp_or_a_marked_constructor_come_back(bool isOldRow)
+    {
+        Assert.Equal(7, Assert.Single(Reload(ChainModule.OfSeq(Enumerable.Repeat(7, 1)), isOldRow)));
+        Assert.Equal(7, Reload(new TupleMap([Tuple.Create("a", 7)]), isOldRow)["a"]);
+        Assert.Equal(7, Assert.Single(Reload(PrivatelyMade.Of(7), isOldRow)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Orleans_own_strategies_for_versions_come_back(bool isOldRow)
+    {
+        var wallet = GrainInterfaceType.Create("Shop.IWallet");
+        var saved = new Dictionary<GrainInterfaceType, CompatibilityStrategy> { [wallet] = AllVersionsCompatible.Singleton };
+
+        Assert.IsType<AllVersionsCompatible>(Reload(saved, isOldRow)[wallet]);
+    }
+
+    [Fact]
+    public void A_stale_list_of_defaults_does_not_hide_a_value()
+    {
+        var row = new BinaryData("""{"Tier":"Platinum","$defaults":["Tier"]}""");
+
+        Assert.Equal(Tier.Platinum, silo.State.Deserialize<Annotated>(row)!.Tier);
+    }
+
+    [Fact]
+    public void A_callback_may_normalize_a_member() => Assert.Equal(1, Reload(new Normalized { Items = [2, 1] }).Items[0]);
+
+    [Fact]
+    public void Common_values_are_read_as_Newtonsoft_reads_them()
+    {
+        var saved = (true, int.MinValue, 1L, (long?)long.MaxValue, "2020-01-01T00:00:00Z", "\"é\\\n");
+
+        Assert.Equal(saved, Reload(saved));
+        Assert.Equal(7, silo.State.Deserialize<int>(new BinaryData("\"7\"")));
+        Assert.Equal("7", silo.State.Deserialize<string>(new BinaryData("7")));
+    }
+
+    [Fact]
+    public void Without_type_names_a_stored_one_counts_only_where_an_attribute_asks_for_it()
+    {
+        using var own = new Silo(services => services.Configure<OrleansJsonSerializerOptions>(
+            options => options.JsonSerializerSettings.TypeNameHandling = TypeNameHandling.None));
+        var renamed = new BinaryData("""{"$type":"Shop.Gone, Shop","FreeCalls":1}""");
+        var marked = own.State.Serialize(new WithTypeNames { Payments = [new ByCard()] });
+        var digits = own.State.Serialize(new Holder<object> { Value = "12" });
+
+        Assert.Equal(1, own.State.Deserialize<Defaults>(renamed)!.FreeCalls);
+        Assert.IsType<ByCard>(own.State.Deserialize<WithTypeNames>(marked)!.Payments[0]);
+        Assert.DoesNotContain("$type", digits.ToString(), StringComparison.Ordinal);
+        Assert.Throws<OrleansException>(() => Save<Payment>(own.State, new ByCard()));
+    }
+
     [Fact]
     public void Harmless_oddities_are_not_refused()
     {
@@ -212,7 +309,8 @@ public sealed class StateSerializerTests(StateSerializerTests.Silo silo) : IClas
 
     private static void Save<T>(IGrainStorageSerializer state, T value) => state.Serialize(new Holder<T> { Value = value });
 
-    private T Reload<T>(T value) => silo.State.Deserialize<T>(silo.State.Serialize(value))!;
+    private T Reload<T>(T value, bool isOldRow = false) =>
+        silo.State.Deserialize<T>((isOldRow ? silo.Released : silo.State).Serialize(value))!;
 
     // Orleans allows every type of an assembly that has its name in it, as this one has.
     private sealed class NoUnmarkedTypes : ITypeNameFilter

@@ -27,7 +27,10 @@ internal abstract class CollectionShape(JsonContainerContract contract, JsonConv
 
     protected abstract IEnumerable<object> DefaultComparers { get; }
 
-    public StateSlot ItemSlotIn(StateSlot slot) => new(ItemType, slot.ItemConverter ?? ((JsonContainerContract)Contract).ItemConverter);
+    public StateSlot ItemSlotIn(StateSlot slot) => new(
+        ItemType,
+        slot.ItemConverter ?? ((JsonContainerContract)Contract).ItemConverter,
+        HasTypeNames: slot.HasTypeNames || StateSlot.AsksForTypeNames((JsonContainerContract)Contract));
 
     /// <summary>The comparer of a set or a dictionary; null if it has none, or one that acts as the default does.</summary>
     public object? ComparerOf(object collection)
@@ -71,7 +74,7 @@ internal class CollectionShape<T>(JsonContainerContract contract, JsonConverter?
     private bool IsStack =>
         Type.IsAssignableTo(typeof(Stack<T>)) || Type.IsAssignableTo(typeof(ConcurrentStack<T>)) || Type == typeof(ImmutableStack<T>);
 
-    private MethodBase[] Factories => field ??= [.. Type.IsAbstract ? [] : Type.GetConstructors(), .. FindStaticFactories()];
+    private MethodBase[] Factories => field ??= [.. FindConstructors(), .. FindStaticFactories()];
 
     public override bool CanFill(object value) => Converter is null && value is ICollection<T> { IsReadOnly: false };
 
@@ -121,12 +124,20 @@ internal class CollectionShape<T>(JsonContainerContract contract, JsonConverter?
             : others is [var only] && only.ParameterType.IsInstanceOfType(comparer));
     });
 
-    // Such as ImmutableList.CreateRange<T> and FrozenSet.ToFrozenSet<T>.
+    private IEnumerable<MethodBase> FindConstructors() =>
+        from constructor in Type.GetConstructors(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+        where !Type.IsAbstract && (constructor.IsPublic || constructor.IsDefined(typeof(JsonConstructorAttribute)))
+        select constructor;
+
+    // Such as ImmutableList.CreateRange<T>, FrozenSet.ToFrozenSet<T>, and ListModule.OfSeq<T> for an FSharpList<T>.
     private IEnumerable<MethodBase> FindStaticFactories()
     {
-        var companion = Type.IsGenericType ? Type.Assembly.GetType($"{Type.Namespace}.{Type.Name.Split('`')[0]}") : null;
+        const string FSharp = "FSharp";
+        var name = Type.Name.Split('`')[0];
+        var companionName = name.StartsWith(FSharp, StringComparison.Ordinal) ? $"{name[FSharp.Length..]}Module" : name;
+        var companion = Type.IsGenericType ? Type.Assembly.GetType($"{Type.Namespace}.{companionName}") : null;
         return from method in companion?.GetMethods(BindingFlags.Public | BindingFlags.Static) ?? []
-               where method.Name == nameof(ImmutableList.CreateRange) || method.Name == "To" + companion!.Name
+               where method.Name == nameof(ImmutableList.CreateRange) || method.Name == "OfSeq" || method.Name == "To" + companion!.Name
                where method.GetGenericArguments().Length == Type.GenericTypeArguments.Length
                select method.MakeGenericMethod(Type.GenericTypeArguments);
     }

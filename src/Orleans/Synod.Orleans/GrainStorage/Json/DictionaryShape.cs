@@ -1,3 +1,4 @@
+using System.Reflection;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using Newtonsoft.Json.Serialization;
@@ -25,9 +26,25 @@ internal sealed class DictionaryShape<TKey, TValue>(JsonContainerContract contra
 {
     public override Type ItemType => typeof(TValue);
 
+    public override bool CanCreate => base.CanCreate || ConstructorOfTuples is not null;
+
     protected override IEnumerable<object> DefaultComparers => [EqualityComparer<TKey>.Default, Comparer<TKey>.Default];
 
     protected override Type[] Sources => [typeof(Dictionary<TKey, TValue>)];
+
+    // A map of F# has no other one.
+    private ConstructorInfo? ConstructorOfTuples => Type.GetConstructor([typeof(IEnumerable<Tuple<TKey, TValue>>)]);
+
+    public override object? CreateFrom(IEnumerable<object?> items, object? comparer)
+    {
+        if (comparer is not null || base.CanCreate)
+        {
+            return base.CreateFrom(items, comparer);
+        }
+
+        var tuples = items.Cast<KeyValuePair<TKey, TValue>>().Select(pair => Tuple.Create(pair.Key, pair.Value));
+        return ConstructorOfTuples?.Invoke([tuples.ToList()]);
+    }
 
     public IEnumerable<(object Key, object? Value)> EntriesOf(object dictionary) =>
         ((IEnumerable<KeyValuePair<TKey, TValue>>)dictionary).Select(pair => ((object)pair.Key, (object?)pair.Value));
@@ -43,6 +60,12 @@ internal sealed class DictionaryShape<TKey, TValue>(JsonContainerContract contra
         if (typeof(TKey) == typeof(string))
         {
             return [.. names];
+        }
+
+        // Orleans keeps its own strategies for versions under such keys, and has no converter for them.
+        if (typeof(TKey) == typeof(GrainInterfaceType))
+        {
+            return [.. names.Select(name => (object)GrainInterfaceType.Create(name))];
         }
 
         var json = new JObject(names.Select(name => new JProperty(name, 0)));

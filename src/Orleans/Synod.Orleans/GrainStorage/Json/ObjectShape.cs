@@ -40,6 +40,9 @@ internal sealed class ObjectShape : StateShape
 
     public IReadOnlyList<StateMember> Parameters { get; }
 
+    /// <summary>True if the constructor takes members. A new object then replaces an initial one wherever it can.</summary>
+    public bool IsMadeFromMembers => Members.Any(member => ParameterIndexOf(member) >= 0);
+
     public bool HasMemberNamed(string name) => _names.Contains(name);
 
     /// <summary>The position of the constructor's parameter for a public member; -1 if it has none.</summary>
@@ -56,8 +59,7 @@ internal sealed class ObjectShape : StateShape
         return -1;
     }
 
-    public override bool CanFill(object value) =>
-        !IsDelegated && !Type.IsValueType && Members.All(member => ParameterIndexOf(member) < 0);
+    public override bool CanFill(object value) => !IsDelegated && !Type.IsValueType;
 
     /// <summary>Runs the constructor, so that members have their initial values. Without a usable one, all fields are zero.</summary>
     public object Create(object?[] arguments)
@@ -73,12 +75,20 @@ internal sealed class ObjectShape : StateShape
         }
     }
 
-    private static StateMember ParameterOf(JsonProperty parameter) =>
-        new(parameter.PropertyName!, new StateSlot(parameter.PropertyType!, parameter.Converter, parameter.ItemConverter))
-        {
-            Get = null,
-            Set = null,
-        };
+    // A parameter finds its property by the name in JSON, or else by the name in code.
+    private StateMember ParameterOf(JsonProperty parameter)
+    {
+        var name = parameter.PropertyName!;
+        var named = ObjectContract.Properties.GetClosestMatchProperty(name);
+        var renamed = ObjectContract.Properties.FirstOrDefault(property =>
+            named is null && !property.Ignored && name.Equals(property.UnderlyingName, StringComparison.OrdinalIgnoreCase));
+        var slot = new StateSlot(
+            parameter.PropertyType!,
+            parameter.Converter ?? renamed?.Converter,
+            parameter.ItemConverter ?? renamed?.ItemConverter,
+            StateSlot.AsksForTypeNames(ObjectContract, parameter) || StateSlot.AsksForTypeNames(ObjectContract, named ?? renamed));
+        return new(renamed?.PropertyName ?? name, slot) { Get = null, Set = null };
+    }
 
     private Func<object?[], object>? ConstructorOf(JsonObjectContract contract) => contract switch
     {

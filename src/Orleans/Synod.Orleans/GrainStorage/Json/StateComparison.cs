@@ -6,7 +6,10 @@ using Synod.Grains;
 namespace Synod.Orleans;
 
 /// <summary>Compares a state with the one that its JSON yields.</summary>
-/// <remarks>It trusts Synod's own types, and those for which the application has a converter or a serialization callback.</remarks>
+/// <remarks>
+/// It trusts Synod's own types, and those for which the application has a converter or a serialization callback.
+/// A callback may rebuild or normalize anything below its object, so none of that is compared.
+/// </remarks>
 internal sealed class StateComparison(StateTypes types, bool includesComparers)
 {
     private const string AnotherValue = "would come back with another value. Give the field that holds it an [Id]";
@@ -75,6 +78,7 @@ internal sealed class StateComparison(StateTypes types, bool includesComparers)
             _ when StateContracts.IsModel(shape.Type) => null,
             { Converter.CanWrite: true } or { Contract: JsonLinqContract } => null,
             { Contract.OnDeserializedCallbacks.Count: > 0 } or { Contract.OnSerializedCallbacks.Count: > 0 } => null,
+            _ when saved is byte[] bytes && back is byte[] read && bytes.AsSpan().SequenceEqual(read) => null,
             { Contract: JsonPrimitiveContract or JsonStringContract } => AreSameText(saved, back) ? null : " " + AnotherValue,
             ObjectShape members => CompareObjects(saved, back, members),
             _ => ComparePromised(saved, back, shape) ?? CompareCollections(saved, back, slot, shape, backShape),

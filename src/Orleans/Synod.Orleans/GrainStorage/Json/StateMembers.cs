@@ -14,7 +14,7 @@ internal static class StateMembers
     public static List<StateMember> Of(Type type, JsonObjectContract contract)
     {
         var known = contract.Properties.Where(property => !property.Ignored).ToList();
-        var members = known.ConvertAll(property => OfKnown(property, contract.ItemConverter));
+        var members = known.ConvertAll(property => OfKnown(property, contract));
         var settable = known.Zip(members).Where(pair => pair.Second.Set is not null).Select(pair => pair.First).ToList();
         foreach (var member in WithId(type).Where(member => !settable.Any(property => Covers(property, member))))
         {
@@ -62,11 +62,15 @@ internal static class StateMembers
     private static bool Covers(JsonProperty known, MemberInfo member) => known.UnderlyingName == member.Name
         && (known.DeclaringType == member.DeclaringType || member is PropertyInfo { GetMethod: { IsVirtual: true, IsFinal: false } });
 
-    private static StateMember OfKnown(JsonProperty property, JsonConverter? ownersConverter)
+    private static StateMember OfKnown(JsonProperty property, JsonObjectContract owner)
     {
         var member = property.DeclaringType?.GetMember(property.UnderlyingName ?? "", Declared).FirstOrDefault();
         var values = property.ValueProvider!;
-        var slot = new StateSlot(property.PropertyType!, property.Converter ?? ownersConverter, property.ItemConverter);
+        var slot = new StateSlot(
+            property.PropertyType!,
+            property.Converter ?? owner.ItemConverter,
+            property.ItemConverter,
+            StateSlot.AsksForTypeNames(owner, property));
         return new(property.PropertyName!, slot)
         {
             Get = property.Readable ? values.GetValue : GetterOf(member),

@@ -19,10 +19,19 @@ internal sealed partial class StateReader
             : null;
     }
 
+    // The field behind a view is the one with the view's name, or else the only one of its type.
+    private static StateMember? FindSource(Owner owner, StateMember view, object? held, List<StateMember> missing)
+    {
+        var candidates = missing.FindAll(member =>
+            view.Slot.Type.IsAssignableFrom(member.Slot.Type) && (held is null || ReferenceEquals(held, member.Peek(owner.Value))));
+        return candidates.Find(member => StateMember.AreAlike(member.Name, view.Name)) ?? (candidates is [var only] ? only : null);
+    }
+
     private object ReadObject(StoredJson json, ObjectShape shape, InitialValue initial)
     {
         var stored = json.ToMembers();
-        var isInPlace = initial.Value?.GetType() == shape.Type && TryClaim(initial, shape);
+        var isInPlace = initial.Value?.GetType() == shape.Type && (initial.IsFixed || !shape.IsMadeFromMembers)
+            && TryClaim(initial, shape);
         var arguments = isInPlace ? [] : ReadArguments(json.Id, stored, shape);
         var owner = new Owner(
             Remember(json, isInPlace ? initial.Value! : shape.Create(arguments)), shape, stored,
@@ -68,12 +77,12 @@ internal sealed partial class StateReader
             }
 
             var index = owner.Shape.ParameterIndexOf(member);
-            var isArgument = index >= 0 && member.Slot.Type.IsInstanceOfType(arguments[index]);
+            var isArgument = index >= 0 && index < arguments.Length && member.Slot.Type.IsInstanceOfType(arguments[index]);
             var value = isArgument ? arguments[index] : ReadMember(owner.Shape, member, json, owner.InitialValueOf(member));
 
             // The constructor may have copied a collection with a comparer, or may have wrapped one that another member has.
             var mayBeKept = value is not null && _types.ShapeOf(value.GetType()) is CollectionShape collection
-                && (isArgument || !(member.IsWritable || collection.IsMutable));
+                && (Array.Exists(arguments, argument => ReferenceEquals(argument, value)) || !(member.IsWritable || collection.IsMutable));
             read.Add((member, value, mayBeKept));
             if (!mayBeKept)
             {
@@ -94,11 +103,25 @@ internal sealed partial class StateReader
     }
 
     // Orleans' serializer has stored a private collection only under the name of the property that shows it.
-    private StoredJson? Find(Owner owner, StateMember member) => FindAlike(owner.Stored, member, name =>
-        !owner.Shape.HasMemberNamed(name)
-        || (member.IsHidden && _types.ShapeOf(member.Slot.Type) is CollectionShape items
-            && owner.Shape.Views.Concat(owner.Shape.Members).Any(shown => shown.Name == name && !shown.IsWritable && !shown.IsHidden
-                && (_types.ShapeOf(shown.Slot.Type) as CollectionShape)?.ItemType == items.ItemType)));
+    private StoredJson? Find(Owner owner, StateMember member)
+    {
+        if (FindAlike(owner.Stored, member, name => !owner.Shape.HasMemberNamed(name)) is { } own)
+        {
+            return own;
+        }
+
+        if (FindAlike(owner.Stored, member, name => ShowsItemsOf(owner.Shape, name, member)) is { } shown)
+        {
+            return shown with { IsView = true };
+        }
+
+        return null;
+    }
+
+    private bool ShowsItemsOf(ObjectShape shape, string name, StateMember member) =>
+        member.IsHidden && _types.ShapeOf(member.Slot.Type) is CollectionShape items
+        && shape.Views.Concat(shape.Members).Any(shown => shown.Name == name && !shown.IsWritable && !shown.IsHidden
+            && (_types.ShapeOf(shown.Slot.Type) as CollectionShape)?.ItemType == items.ItemType);
 
     private object? ReadMember(ObjectShape shape, StateMember member, StoredJson json, InitialValue initial)
     {
@@ -133,27 +156,27 @@ internal sealed partial class StateReader
             .OrderByDescending(view => missing.Any(member => StateMember.AreAlike(member.Name, view.Name)));
         foreach (var view in views.ToList())
         {
-            if (_types.FindHeldValue(owner.Value, view) is not { } held)
+            var held = _types.FindHeldValue(owner.Value, view);
+            if (held is not null && _filled.Contains(held))
             {
-                Recover(owner, view, missing);
+                continue;
             }
-            else if (!_filled.Contains(held))
+
+            var isReplaced = held is null || _types.ShapeOf(held.GetType()) is ObjectShape { IsMadeFromMembers: true };
+            if (isReplaced && FindSource(owner, view, held, missing) is { } source)
             {
-                ReadMember(owner.Shape, view, owner.Stored[view.Name], owner.InitialValueOf(view));
+                Recover(owner, view, source, missing);
+            }
+            else if (held is not null)
+            {
+                ReadMember(owner.Shape, view, owner.Stored[view.Name], owner.InitialValueOf(view) with { IsFixed = true });
             }
         }
     }
 
-    // The field is the one with the view's name, or else the only one of its type. It keeps the value only if the view then shows it.
-    private void Recover(Owner owner, StateMember view, List<StateMember> missing)
+    // The field keeps the value only if the view then shows it.
+    private void Recover(Owner owner, StateMember view, StateMember source, List<StateMember> missing)
     {
-        var candidates = missing.FindAll(member => view.Slot.Type.IsAssignableFrom(member.Slot.Type));
-        var source = candidates.Find(member => StateMember.AreAlike(member.Name, view.Name)) ?? (candidates is [var only] ? only : null);
-        if (source is null)
-        {
-            return;
-        }
-
         var value = ReadMember(owner.Shape, view, owner.Stored[view.Name], initial: default);
         if (!source.Slot.Type.IsInstanceOfType(value) || Equals(value, view.Peek(owner.Value)))
         {

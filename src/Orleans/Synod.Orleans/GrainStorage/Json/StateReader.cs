@@ -51,6 +51,11 @@ internal sealed partial class StateReader : IReferenceResolver
             return slot.Default;
         }
 
+        if ((slot.Converter ?? declared.Converter) is null && json.ToPlain(declared.Type) is { } plain)
+        {
+            return plain;
+        }
+
         if (declared.Contract is JsonLinqContract)
         {
             return ReadDelegated(json, slot);
@@ -68,7 +73,7 @@ internal sealed partial class StateReader : IReferenceResolver
 
         return slot.Converter is not null || declared.IsDelegated
             ? ReadDelegated(json, slot)
-            : Read(json, slot, ShapeOf(json, declared), initial);
+            : Read(json, slot, slot.AllowsTypeName(_serializer) ? ShapeOf(json, declared) : declared, initial);
     }
 
     private object? Read(StoredJson json, StateSlot slot, StateShape shape, InitialValue initial) => shape switch
@@ -76,7 +81,8 @@ internal sealed partial class StateReader : IReferenceResolver
         { Contract: JsonPrimitiveContract } => ReadDelegated(json.Value, new StateSlot(shape.Type)),
         { IsDelegated: true } => ReadDelegated(json, new StateSlot(shape.Type)),
         CollectionShape collection => ReadCollection(json, slot, collection, initial),
-        _ when !json.IsObject || shape.Type.IsAbstract || (shape.Type == typeof(object) && json.Type is null) => ReadDelegated(json, slot),
+        _ when !json.IsObject || shape.Type.IsAbstract => ReadDelegated(json, slot),
+        _ when shape.Type == typeof(object) && (json.Type is null || !slot.AllowsTypeName(_serializer)) => ReadDelegated(json, slot),
         _ => ReadObject(json, (ObjectShape)shape, initial),
     };
 
@@ -90,7 +96,9 @@ internal sealed partial class StateReader : IReferenceResolver
         if (_types.Find(name) is { } type && declared.Contract.UnderlyingType.IsAssignableFrom(type))
         {
             var named = _types.ShapeOf(type);
-            return named is CollectionShape { CanCreate: false } && declared is CollectionShape ? declared : named;
+            var isOnlyItems = named is CollectionShape stored && declared is CollectionShape wanted
+                && (!stored.CanCreate || (json.IsView && wanted.Type.IsInterface && wanted.ItemType == stored.ItemType));
+            return isOnlyItems ? declared : named;
         }
 
         // The items matter, and not the class, which may be the compiler's own or an iterator.
@@ -171,7 +179,8 @@ internal sealed partial class StateReader : IReferenceResolver
 
     /// <summary>The value that a member has before it is read.</summary>
     /// <param name="OfTwin">Returns the same member of a second new owner. A value that both have is shared, and must not change.</param>
-    private readonly record struct InitialValue(object? Value, Func<object?> OfTwin);
+    /// <param name="IsFixed">True if the member has no setter, so that no other value can take its place.</param>
+    private readonly record struct InitialValue(object? Value, Func<object?> OfTwin, bool IsFixed = false);
 
     private sealed class CharPool : IArrayPool<char>
     {

@@ -96,7 +96,7 @@ internal sealed class StateWriter : IReferenceResolver
     private void WriteDelegated(object value, StateSlot slot, StateShape shape)
     {
         if (shape is { Contract: JsonPrimitiveContract, Converter: null } && slot.Type == typeof(object) && !NeedsNoType(value)
-            && IsAllowed(shape))
+            && slot.AllowsTypeName(_serializer) && IsAllowed(shape))
         {
             WriteStart(id: null, _types.NameOf(shape.Type));
             _json.WritePropertyName(StoredJson.ValueName);

@@ -17,6 +17,9 @@ internal readonly struct StoredJson(JsonElement json)
 
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1_000 };
 
+    /// <summary>True if this is what a property has shown of a private collection. Its type may be that of a wrapper or a copy.</summary>
+    public bool IsView { get; init; }
+
     public bool IsAbsent => json.ValueKind == JsonValueKind.Undefined;
 
     public bool IsNull => json.ValueKind == JsonValueKind.Null;
@@ -51,6 +54,16 @@ internal readonly struct StoredJson(JsonElement json)
 
     public static StoredJson Parse(BinaryData data) => new(JsonElement.Parse(data.ToMemory().Span, Deep));
 
+    /// <summary>The value, if it is of a common type and no setting of Newtonsoft.Json bears on it; otherwise null.</summary>
+    public object? ToPlain(Type type) => json.ValueKind switch
+    {
+        JsonValueKind.True or JsonValueKind.False when type == typeof(bool) => json.GetBoolean(),
+        JsonValueKind.Number when type == typeof(int) && json.TryGetInt32(out var small) => small,
+        JsonValueKind.Number when type == typeof(long) && json.TryGetInt64(out var large) => large,
+        JsonValueKind.String when type == typeof(string) && Text is var quoted && !quoted.Contains('\\') => quoted[1..^1],
+        _ => null,
+    };
+
     /// <summary>The members of an object by their names, with those that <see cref="DefaultsName"/> lists.</summary>
     public Dictionary<string, StoredJson> ToMembers()
     {
@@ -62,9 +75,10 @@ internal readonly struct StoredJson(JsonElement json)
 
         if (json.TryGetProperty(DefaultsName, out var defaults))
         {
+            // The list may be stale: after a rollback, Orleans' serializer keeps it as extension data.
             foreach (var name in defaults.EnumerateArray())
             {
-                members[name.GetString()!] = default;
+                members.TryAdd(name.GetString()!, default);
             }
         }
 
