@@ -29,14 +29,16 @@ public class SleepTests
         }
 
         await Eventually.TrueAsync(() => !cluster.Silos.Any(Leads));
+
+        // The other silo reads the sweep's progress only once a minute.
+        var sweeper = LeaderOf(cluster, ShardKey.Directory);
         var status = await Eventually.ReadAsync(
-            () => LedgersOf(cluster.Silos[0]).StatusAsync(default).AsTask(), read => read.Sleep is { Asleep: 1, SweptKey: not null });
+            () => LedgersOf(sweeper).StatusAsync(default).AsTask(), read => read.Sleep is { Asleep: 1, SweptKey: not null });
         Assert.DoesNotContain(status.Shards, shard => shard.Key == Shard);
         await Eventually.TrueAsync(async () => await HeightAsync(cluster.Silos[0]) == 5);
 
         await Bank.SubmitAsync(cluster.Client, Bank.Pay("held") with { Pending = new PendingTerms(TimeoutSeconds: 2) });
-        var places = cluster.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>();
-        await cluster.StopSiloAsync(cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.LeaderOf(Shard.ToString()))));
+        await cluster.StopSiloAsync(LeaderOf(cluster, Shard));
 
         // Neither wait calls the ledger.
         var left = cluster.Silos.Single(silo => silo.IsActive);
@@ -73,6 +75,12 @@ public class SleepTests
         var heads = await Eventually.ReadAsync(
             () => LedgersOf(without).ReadHeadsAsync(default).AsTask(), read => read.Since(null).Heights.ContainsKey(shard));
         Assert.Equal((1ul, true), (heads.Since(null).Heights[shard], heads.Sleeps));
+    }
+
+    private static InProcessSiloHandle LeaderOf(InProcessTestCluster cluster, ShardKey shard)
+    {
+        var leader = cluster.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>().LeaderOf(shard.ToString());
+        return cluster.Silos.Single(silo => silo.SiloAddress.Equals(leader));
     }
 
     private static SiloShards ShardsOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<SiloShards>();
