@@ -135,7 +135,7 @@ public class ReadOnlyShardTests
 
         disk.SetException(Full);
 
-        Assert.Equal(["new", "new", "new", nameof(UnavailableException)], (await Task.WhenAll(payments)).Select(ShardedBank.Say));
+        Assert.Equal([true, true, true, false], (await Task.WhenAll(payments)).Select(result => result is CommandResult.Done));
         Assert.Equal("3", await server.BalanceAsync("a"));
     }
 

@@ -217,7 +217,7 @@ internal sealed class TrailingIndex(ShardKey shard, IShardIndex index) : IShardI
         }
     }
 
-    /// <summary>Like <see cref="FindTransactionsAsync"/>, but does not wait for the pending appends, and so may miss their blocks.</summary>
+    /// <summary>Like <see cref="FindTransactionsAsync"/>, but does not wait for pending appends, so it may miss their blocks.</summary>
     public ValueTask<IReadOnlyDictionary<TransactionId, TransactionPlace>> FindIndexedAsync(
         IReadOnlyCollection<TransactionId> ids, CancellationToken cancellationToken) =>
         UseAsync(() => index.FindTransactionsAsync(shard, ids, cancellationToken));
