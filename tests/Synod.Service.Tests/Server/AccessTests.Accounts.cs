@@ -103,10 +103,12 @@ public sealed partial class AccessTests
             [
                 await AnswerAsync(key, HttpMethod.Get, Bank + "events?prefix=sellers:"),
                 await AnswerAsync(key, HttpMethod.Get, Bank + "accounts/sellers:1/entries"),
-                await AnswerAsync(key, HttpMethod.Post, Bank + "transactions", Order),
             ];
             Assert.All(responses, response => Assert.Contains("\"droppedAccounts\":" + dropped, response, StringComparison.Ordinal));
         }
+
+        var retry = await AssertAsync(HttpStatusCode.UnprocessableEntity, "sellers", HttpMethod.Post, Bank + "transactions", Order);
+        Assert.DoesNotContain("droppedAccounts", retry.GetRawText(), StringComparison.Ordinal);
     }
 
     [Fact]
