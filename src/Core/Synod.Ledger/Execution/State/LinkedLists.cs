@@ -142,12 +142,15 @@ internal sealed class ReusedRows<T>
     // Pages, so that growth copies no rows. They are small, since a process may have thousands of shards with a few rows each.
     private const int PageSize = 64;
 
+    // Lower than for a single dictionary, since the owner keeps several beside these rows.
+    private const int MinRowsToTrim = 16;
+
     private readonly List<T[]> _pages = [];
     private readonly Stack<int> _free = [];
     private int _end;
 
     /// <summary>True if most rows were removed, so that a new table with the others would free memory.</summary>
-    public bool IsSparse => SparseTables.IsSparse(_end - _free.Count, _end);
+    public bool IsSparse => SparseTables.IsSparse(_end - _free.Count, _end, MinRowsToTrim);
 
     /// <summary>A row.</summary>
     public ref T this[int row] => ref _pages[row / PageSize][row % PageSize];

@@ -10,7 +10,7 @@ internal static class SparseTables
     private const int MinCapacity = 64;
 
     /// <summary>True if three quarters of a table are free. Shrinking it then costs less than the removals that freed them.</summary>
-    public static bool IsSparse(int count, int capacity) => capacity > MinCapacity && count < capacity / 4;
+    public static bool IsSparse(int count, int capacity, int minCapacity = MinCapacity) => capacity > minCapacity && count < capacity / 4;
 
     public static void TrimIfSparse<TKey, TValue>(this Dictionary<TKey, TValue> table)
         where TKey : notnull
