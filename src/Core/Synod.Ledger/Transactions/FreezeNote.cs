@@ -22,9 +22,9 @@ public static class FreezeNote
         _ => $"{account.Id} credit",
     };
 
-    /// <summary>True if these settings say that a side of an account is frozen.</summary>
-    internal static bool Freezes(SettingBook settings, AccountSide side) =>
-        settings.GetValueOrDefault(NameOf(side.Account))?.Value == $"{side.Account} {(side.IsDebit ? "debit" : "credit")}";
+    /// <summary>True if these notes say that a side of an account is frozen.</summary>
+    internal static bool Freezes(IReadOnlyDictionary<string, Setting> notes, AccountSide side) =>
+        notes.GetValueOrDefault(NameOf(side.Account))?.Value == $"{side.Account} {(side.IsDebit ? "debit" : "credit")}";
 
     /// <summary>True for the name of a note.</summary>
     internal static bool IsName(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);

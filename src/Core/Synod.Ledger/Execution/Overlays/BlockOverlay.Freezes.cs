@@ -18,7 +18,7 @@ internal sealed partial class BlockOverlay
     public Reservation? FirstDueOf(AccountSide side, bool onlyScheduled = false) => Pendings.FirstDueOf(side, MustEndRule, onlyScheduled);
 
     private bool IsFrozen(AccountSide side) =>
-        Accounts.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(Settings, side);
+        Accounts.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(Settings.FreezeNotes, side);
 
     /// <summary>The refusal of a client's post, capture or void of a due reservation; null if a freeze holds that back.</summary>
     private Refusal? RefusalOfOverdue(Reservation due, Refusal otherwise) =>

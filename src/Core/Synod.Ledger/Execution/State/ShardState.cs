@@ -425,7 +425,7 @@ public sealed class ShardState
     }
 
     private bool IsFrozen(AccountSide side) =>
-        AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(SettingBook, side);
+        AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(SettingBook.FreezeNotes, side);
 
     private static Timestamp? Earlier(Timestamp? one, Timestamp? other) => one is null || other < one ? other : one;
 }
