@@ -37,7 +37,7 @@ internal sealed class DirectoryGuard
     /// <summary>True if the directory has no store yet.</summary>
     public bool IsNew { get; }
 
-    /// <summary>What the guard has done by itself, and why the next start may not notice a lost store.</summary>
+    /// <summary>Warns if this start has promoted a copy, or if the next start may not notice a lost store.</summary>
     public IEnumerable<string> Warnings => new[] { _promotion, FindMemoryWarning() }.OfType<string>();
 
     /// <summary>True for a path whose files are lost with this process's container.</summary>
