@@ -138,7 +138,7 @@ public sealed class MirrorTests : IDisposable
         }
 
         // The ledger was killed too: it answers again after a while, and the mirror waits for it.
-        var waiting = CliRun.Of([.. mirror, "--once"]);
+        var waiting = CliRun.Of([.. mirror, "--once"], retry: Patient.Retry with { MaxAttempts = int.MaxValue });
         await using var server = await ServerProcess.StartAsync(_directory.Data, "--urls", address);
         var last = await waiting;
         Assert.True(last.Code == ExitCode.Ok, last.Error);
