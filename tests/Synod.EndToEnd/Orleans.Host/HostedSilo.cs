@@ -55,7 +55,8 @@ internal sealed class HostedSilo : IAsyncDisposable
     }
 
     /// <summary>Starts a client app.</summary>
-    public async Task<IHost> ConnectAsync(string? key)
+    /// <param name="hasDeadlines">True for calls during which a silo is killed. Without a deadline, they would never end.</param>
+    public async Task<IHost> ConnectAsync(string? key, bool hasDeadlines = false)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.UseOrleansClient(client => client.UseSynod(cluster =>
@@ -63,7 +64,11 @@ internal sealed class HostedSilo : IAsyncDisposable
             cluster.Gateways = [$"127.0.0.1:{_gatewayPort}"];
             cluster.Key = key;
         }));
-        builder.Services.LiftOrleansTimeouts();
+        if (!hasDeadlines)
+        {
+            builder.Services.LiftOrleansTimeouts();
+        }
+
         var app = builder.Build();
         await app.StartAsync();
         return app;

@@ -50,6 +50,8 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
         await Eventually.TrueAsync(() => TicksOf([first]).Count > 0);
 
         // The oldest silo is killed while events and fees are on their way.
+        using var repeating = await third.ConnectAsync(FirstKey, hasDeadlines: true);
+        var timedGrains = repeating.Services.GetRequiredService<IGrainFactory>();
         await ForEachTenantAsync(async tenant =>
         {
             if (tenant == Tenants.Length / 2)
@@ -57,7 +59,7 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
                 await first.Process.KillAsync();
             }
 
-            await RepeatAsync(() => grains.GetGrain<IWallet>(KeyOf(tenant)).TopUpAsync($"{tenant}", 20m));
+            await RepeatAsync(() => timedGrains.GetGrain<IWallet>(KeyOf(tenant)).TopUpAsync($"{tenant}", 20m));
         });
         log.WriteLine($"All have topped up after {watch.Elapsed}.");
 
