@@ -112,9 +112,6 @@ internal sealed class ServiceArguments(OptionMaker make)
         + "Default: half of the heap.",
         limit => new ShardOptions { StateLimitMib = limit });
 
-    // Accepted without effect: ambiguous requests are always refused.
-    private readonly Option<bool> _strict = new("--strict") { Hidden = true };
-
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
 
     private enum Failover
@@ -129,7 +126,7 @@ internal sealed class ServiceArguments(OptionMaker make)
         _publicUrl, _certificate, _certificateKey, _privateWebhooks, _firstKey, _open, _issuer, _audience, _permissionsClaim, _noConsole,
         _consoleClientId, _consoleScope, _rateLimit, _transactionRate, _maxReaders, _witnesses, _indexBlobs, _indexCacheMib,
         _storeFailover, _mustExist, _create, _warnDiskFree, _warnBackupAge, _deletionGrace, _sleepAfter, _maxFormat, _stateLimitMib,
-        _strict, _log,
+        _log,
     ];
 
     /// <summary>The options whose environment variables every process reads.</summary>

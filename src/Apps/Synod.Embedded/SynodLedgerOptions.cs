@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Synod.Hosting;
 
 namespace Synod.Embedded;
@@ -11,10 +10,6 @@ public sealed record SynodLedgerOptions : SynodOptions
 
     /// <summary>The directory of the ledgers; made if it is missing. Outside Development, a new one needs an absolute path.</summary>
     public string Data { get; init; } = "./data";
-
-    /// <summary>Has no effect: ambiguous requests are always refused.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool Strict { get; init; }
 
     /// <summary>How the injected <see cref="ISynodClient"/> behaves.</summary>
     public SynodClientOptions Client { get; init; } = new();

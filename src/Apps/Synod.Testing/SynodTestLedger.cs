@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Client;
 using Synod.Embedded;
@@ -46,13 +45,6 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
         _opening = Task.Run(() => _ledgers.StartAsync(CancellationToken.None));
         Client = CreateClient(declarations: null);
     }
-
-    /// <summary>A ledger service on a clock of the test's own.</summary>
-    /// <param name="time">The ledger's clock.</param>
-    /// <param name="strict">Has no effect: ambiguous requests are always refused.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public SynodTestLedger(TimeProvider time, bool strict)
-        : this(time) => _ = strict;
 
     /// <summary>The client to give to the code under test. It can be called at once.</summary>
     public ISynodClient Client { get; }

@@ -73,10 +73,6 @@ internal sealed class SiloSettings
     private readonly Option<bool> _isAlone = Make.Flag(
         "--alone", "Run a single silo without a membership table, for a first try. No other silo can join.");
 
-    // Accepted without effect: silos always use TLS between them, and a certificate always covers the port for client apps.
-    private readonly Option<bool> _siloTls = new("--silo-tls") { Hidden = true };
-    private readonly Option<bool> _gatewayTls = new("--gateway-tls") { Hidden = true };
-
     private readonly Option<string?> _failoverAfter = Make.Text(
         "--failover-after", "SECONDS",
         "The seconds without a response after which other silos take over this silo's shards: 0.1 to 5. Must be the same on all silos. "
@@ -90,7 +86,7 @@ internal sealed class SiloSettings
     public IReadOnlyList<Option> All =>
     [
         _stores, _machines, _nodePort, _key, _data, _urls, _acceptors, _origin, _serviceId, _cluster, _clusterId, _siloPort, _gatewayPort,
-        _advertise, _siloTls, _gatewayTls, _isAlone, _failoverAfter, _exclusiveIndex, _name, .. _service.All,
+        _advertise, _isAlone, _failoverAfter, _exclusiveIndex, _name, .. _service.All,
     ];
 
     /// <summary>The options of a silo with an application.</summary>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Synod.Hosting;
 using Synod.Storage.Sqlite;
 
@@ -26,10 +25,6 @@ public sealed record SynodSiloOptions : SynodOptions
     /// True to give every caller full access while the store has no API key. Otherwise such a store serves only the silo's own machine.
     /// </summary>
     public bool Open { get; set; }
-
-    /// <summary>Has no effect: ambiguous requests are always refused.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool Strict { get; set; }
 
     /// <summary>The ledger's clock in a test cluster; null for the silo's <see cref="TimeProvider"/>.</summary>
     internal TimeProvider? Clock { get; set; }

@@ -41,15 +41,11 @@ internal sealed class BackupCommand
     private readonly Option<TimeSpan?> _every = Parsed.Option<TimeSpan?>(
         "--every", "INTERVAL", "Repeat until stopped, with this pause between runs: 30s, 1m or 6h.", text => ParseInterval(text));
 
-    // Every backup has segments and the API keys, so these options are accepted without effect.
-    private readonly Option<bool> _segments = new("--segments") { Hidden = true };
-    private readonly Option<bool> _withAccess = new("--with-access") { Hidden = true };
-
     public Command Build(CommonOptions options) => new Command(
         "backup", "Back up a store's ledgers and API keys to a folder or a bucket, and audit the new blocks. Servers may keep running.")
     {
-        _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _segments, _every,
-        _withKey, _newPassphrase, _key, _keyKeptElsewhere, _withAccess, _grains.Place, _grains.Without,
+        _data, _tables.Stores, _tables.ServiceId, _place, _places.S3Endpoint, _places.Addressing, _places.Blobs, _every,
+        _withKey, _newPassphrase, _key, _keyKeptElsewhere, _grains.Place, _grains.Without,
         VerifyBackupCommand.Build(options),
     }.Does(options, async session =>
     {

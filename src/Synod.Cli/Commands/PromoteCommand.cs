@@ -48,13 +48,9 @@ internal static class PromoteCommand
             Description = "Declare that the original service is shut down, and will not start again. "
                 + "Required with --after-loss if the promoted read replica cannot fence it.",
         };
-
-        // A promotion needs no format above the lowest limit, so the option is accepted without effect.
-        var maxFormat = FormatOptions.MaxFormat("Do not raise the store's format above this.");
-        maxFormat.Hidden = true;
         var command = new Command("promote", "Promote a read replica to replace a service that is permanently gone.")
         {
-            data, key, lost, accept, stopped, maxFormat,
+            data, key, lost, accept, stopped,
         };
         var setback = new DataLossOptions();
         setback.AddTo(command);

@@ -58,11 +58,10 @@ public sealed class PlainBackupTests : BackedUpBank
     }
 
     [Fact]
-    public async Task A_new_folder_gets_segments_with_or_without_the_option()
+    public async Task A_new_folder_gets_segments()
     {
         await DoAsync(BackUp);
-        await DoAsync($"backup --data {Data} -o {Files["asked"]} --key-kept-elsewhere --segments");
 
-        Assert.All([Folder, Files["asked"]], folder => Assert.True(File.Exists(Path.Combine(folder, Manifest.Name))));
+        Assert.True(File.Exists(Path.Combine(Folder, Manifest.Name)));
     }
 }

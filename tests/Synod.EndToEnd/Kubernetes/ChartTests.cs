@@ -163,15 +163,6 @@ public sealed class ChartTests : IDisposable
     }
 
     [FactIf(Has.Kubernetes)]
-    public async Task The_value_strict_is_accepted_and_has_no_effect()
-    {
-        var strict = await Chart.RenderAsync("--set", "strict=true");
-        var usual = await Chart.RenderAsync();
-
-        Assert.Equal(usual.Machines.Text("template.spec.containers"), strict.Machines.Text("template.spec.containers"));
-    }
-
-    [FactIf(Has.Kubernetes)]
     public async Task With_mustExist_only_a_restore_creates_a_store()
     {
         var chart = await Chart.RenderAsync("--set", "mustExist=true,backup.claim=b,restore.folder=old");
@@ -242,9 +233,9 @@ public sealed class ChartTests : IDisposable
     }
 
     [FactIf(Has.Kubernetes)]
-    public async Task The_backup_job_leaves_the_signing_key_to_the_secret_and_takes_the_former_value_withAccess()
+    public async Task The_backup_job_leaves_the_signing_key_to_the_secret()
     {
-        var chart = await Chart.RenderAsync("--set", "backup.claim=b,backup.withAccess=true");
+        var chart = await Chart.RenderAsync("--set", "backup.claim=b");
         var job = chart.SpecOf("CronJob").At("jobTemplate.spec.template.spec").Items("containers").Single();
 
         Assert.Equal("backup --data /app/data -o /backup/ledgers --key-kept-elsewhere", string.Join(' ', job.Words("args")));

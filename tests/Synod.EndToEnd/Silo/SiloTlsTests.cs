@@ -35,14 +35,14 @@ public sealed class SiloTlsTests : IAsyncLifetime, IDisposable
     }
 
     [FactIf(Has.Postgres)]
-    public async Task The_network_sees_neither_metadata_nor_the_silos_secret_whatever_the_former_options_say()
+    public async Task The_network_sees_neither_metadata_nor_the_silos_secret()
     {
         var seen = new ConcurrentQueue<string>();
         string[] ports = [Ports.Free(), Ports.Free()];
         using var toFirst = Watch(ports[0]);
         using var toSecond = Watch(ports[1]);
         await using var first = await StartAsync("signing.key", ports[0], toFirst.Port);
-        await using var second = await StartAsync("signing.key", ports[1], toSecond.Port, "--silo-tls", "false", "--gateway-tls");
+        await using var second = await StartAsync("signing.key", ports[1], toSecond.Port);
 
         await CreateLedgerAsync(first);
         await OpenAccountThroughEachAsync(first, second);
@@ -135,14 +135,14 @@ public sealed class SiloTlsTests : IAsyncLifetime, IDisposable
         return StartAsync(key, port, Number(port));
     }
 
-    private async Task<ServerProcess> StartAsync(string key, string port, int advertisedPort, params string[] options)
+    private async Task<ServerProcess> StartAsync(string key, string port, int advertisedPort)
     {
         var firstKey = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(ApiKey)));
         var silo = await ServerProcess.StartProgramAsync("Synod.Silo.dll", ServerProcess.Listening,
         [
             "--store", _postgres.Url, "--key", _scratch[key], "--data", _scratch[port], "--first-key", firstKey, "--failover-after", "5",
             "--urls", "http://127.0.0.1:0", "--advertise", $"127.0.0.1:{advertisedPort}", "--silo-port", port,
-            "--gateway-port", Ports.Free(), .. options,
+            "--gateway-port", Ports.Free(),
         ]);
         await silo.UntilReadyAsync();
         return silo;

@@ -6,7 +6,7 @@ using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 
-/// <summary>An application's silos refuse ambiguous requests, whatever their <c>Strict</c> says.</summary>
+/// <summary>An application's silos refuse ambiguous requests.</summary>
 [Trait("Tier", "Thorough")]
 public class StrictTests
 {
@@ -14,7 +14,7 @@ public class StrictTests
     public async Task Every_silo_refuses_a_total_that_reads_its_receiver()
     {
         var builder = SharedFormat.NewCluster();
-        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger(options => options.Strict = false));
+        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger());
         await using var cluster = builder.Build();
         await cluster.DeployAsync();
         await cluster.StartAdditionalSiloAsync();

@@ -127,7 +127,7 @@ public sealed class StrictTests : IDisposable
     private async Task<TestApplication> StartAsync(int shards = 1)
     {
         var app = await TestApplication.StartAsync(
-            services => services.AddSynodLedger(new SynodLedgerOptions { Data = _directory.Data, Strict = false }));
+            services => services.AddSynodLedger(new SynodLedgerOptions { Data = _directory.Data }));
         _http = app.Http;
         await SendAsync(HttpMethod.Put, "", $"{{'shards': {shards}}}");
         await SendAsync(HttpMethod.Put, "/chart", """
