@@ -66,7 +66,7 @@ public static class SynodClientBuilderExtensions
         client.Services.AddSingleton<ISynodClient>(
             services => SynodClient.OfApplication(connection.CreateClient(services), options, services));
         LedgerDeclarations.AddLastTo(client.Services);
-        return client.AddOutgoingGrainCallFilter(new OlderSilos());
+        return client;
     }
 
     private static bool IsOfPostgres(string store) =>

@@ -17,11 +17,9 @@ namespace Synod.Cli;
 /// <param name="Access">The callers' keys; null if they are not saved.</param>
 /// <param name="AccessRenewed">When the last run began that read them from the store; null if that is not known.</param>
 /// <param name="Rescued">True if a run without a majority of acceptors has copied all that was left.</param>
-/// <param name="Sleeps">True if a run has found that the store's ledgers sleep. Only a restore by version 1.10 reads it.</param>
 internal sealed record Manifest(
     int Version, long Generation, IReadOnlyList<ListedChain> Chains, string? Origin = null, DateTimeOffset? Completed = null,
-    bool Partial = false, long Erasing = 0, ListedObject? Access = null, DateTimeOffset? AccessRenewed = null, bool Rescued = false,
-    bool Sleeps = false)
+    bool Partial = false, long Erasing = 0, ListedObject? Access = null, DateTimeOffset? AccessRenewed = null, bool Rescued = false)
 {
     public const string Name = "manifest";
 

@@ -119,7 +119,7 @@ internal sealed partial class SegmentWriter : IBackupTarget
             }
         }
 
-        _manifest = _manifest with { Rescued = _manifest.Rescued || run.LacksMajority, Sleeps = _manifest.Sleeps || scope.UsesHeads };
+        _manifest = _manifest with { Rescued = _manifest.Rescued || run.LacksMajority };
         if (!run.IsOfThisStore)
         {
             return (run, null);

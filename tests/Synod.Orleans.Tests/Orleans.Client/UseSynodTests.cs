@@ -89,7 +89,7 @@ public class UseSynodTests
         var e = await Assert.ThrowsAsync<NotSupportedException>(
             () => app.Services.GetRequiredService<ISynodClient>().FindLedgersAsync().ToListAsync().AsTask());
 
-        Assert.Matches("Update the silos", e.Message);
+        Assert.Matches("call AddSynodClient", e.Message);
         await app.StopAsync();
     }
 

@@ -79,7 +79,7 @@ internal abstract record ChartPlan
 
         private ChartPlan KeepOrRestore()
         {
-            // A service of 1.10 ignores the record, so it accepts any edit after a rollback.
+            // A stored chart can lack a recorded rule, since version 1.10 accepted any edit.
             if (!_own.AllowsEdits && !ChartMerge.Contains(_stored, _declared))
             {
                 return UpdateTo(_declared);

@@ -70,9 +70,9 @@ internal static partial class DeclaredChart
         {
             return false;
         }
-        catch (SynodProblemException e) when (!update.ChangesRules && (e.Status is 400 or 403 || e.Problem.Code == ProblemCodes.Clock))
+        catch (SynodProblemException e) when (!update.ChangesRules && (e.Status == 403 || e.Problem.Code == ProblemCodes.Clock))
         {
-            // The declared rules are in force, so the application can run. A service of 1.10 answers 400.
+            // The declared rules are in force, so the application can run.
             LogNotRecorded(log, ledger, e.Message);
             return true;
         }

@@ -43,7 +43,7 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
         catch (ArgumentException e)
         {
             throw new NotSupportedException(
-                "No silo offers ISynodClient over grains. Update the silos; in your own, call AddSynodClient after AddSynodLedger. "
+                "No silo offers ISynodClient over grains. In your own silos, call AddSynodClient after AddSynodLedger. "
                 + "A host also knows the silos only after it has started, so make no call before 'await app.StartAsync()'.", e);
         }
     }
@@ -60,10 +60,6 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
             sent.Ignore();
             await Task.WhenAny(sent, lost).WaitAsync(cancellationToken);
             return reply = sent.IsCompleted ? await sent : throw new HttpRequestException("The connection to a silo was lost.");
-        }
-        catch (Exception e) when (OlderSilos.Caused(e))
-        {
-            throw new HttpRequestException(HttpRequestError.ConnectionError, OlderSilos.Explain("ISynodClient over grains"), e);
         }
         catch (Exception e) when (e is not (OperationCanceledException or HttpRequestException))
         {
