@@ -38,7 +38,7 @@ public abstract class DrillTests(ITestOutputHelper output)
     public sealed class OnEightSilos(ITestOutputHelper output) : DrillTests(output)
     {
         [FactIf(Needs | Has.Azurite)]
-        public Task A_store_with_a_home_heals_after_silos_leave_and_join() =>
+        public Task A_store_on_one_account_heals_after_silos_leave_and_join() =>
             DrillAsync("--on azurite --size 8 --accounts 1 --failover-after 1 --strikes Restart:1,Lose:2,Freeze:3");
     }
 }

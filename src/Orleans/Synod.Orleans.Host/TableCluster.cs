@@ -7,7 +7,7 @@ using Synod.Storage.Tables;
 
 namespace Synod.Silo;
 
-/// <summary>Silos that share a store on tables, of any backend. Only Azure's stores can have a home.</summary>
+/// <summary>Silos that share a store on tables, of any backend. Only older stores on Azure can have a home.</summary>
 /// <param name="indexPath">The directory of this silo's index.</param>
 internal sealed class TableCluster(SiloStore store, SharedTables tables, string indexPath, SiloOptions options) : IClusterKind
 {

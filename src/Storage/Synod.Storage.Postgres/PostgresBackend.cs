@@ -47,9 +47,6 @@ public sealed class PostgresBackend : ITableBackend, IAsyncDisposable
     public bool IsGuarded => true;
 
     /// <inheritdoc/>
-    public bool AllowsHome => false;
-
-    /// <inheritdoc/>
     public bool ReusesAddresses => false;
 
     /// <inheritdoc/>

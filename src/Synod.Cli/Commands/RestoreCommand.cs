@@ -281,12 +281,6 @@ internal static class RestoreCommand
 
             await RestoreNotes.WriteAsync(session, store.BackupNote, source.Segments?.Commit, isReplacement: original is not null);
             await store.EndRestoreAsync(session.Cancel);
-            if (store.Home is not null && store.Acceptors.DistinctBy(one => one.Endpoint).Count() > 1)
-            {
-                session.Output.Note(
-                    "This store needs its first account for every start. To let any majority do, run 'synod store upgrade' now.");
-            }
-
             return written;
         }
         finally

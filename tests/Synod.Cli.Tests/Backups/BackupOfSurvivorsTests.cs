@@ -212,6 +212,9 @@ public sealed class BackupOfSurvivorsTests : IDisposable
     {
         var azurite = await SharedAzurite.NewTablesAsync();
         using var closed = new ClosedPort();
+
+        // With a home, each connection stands for one acceptor, although the first account has all three.
+        await HomeStore.CreateAsync([azurite.ConnectionString], _directory["key"], acceptors: 3, origin: "synod/test");
         await using var server = await RunningServer.StartOnTablesAsync(azurite.ConnectionString, _directory["key"], acceptors: 3);
         await server.OpenBankAsync();
 

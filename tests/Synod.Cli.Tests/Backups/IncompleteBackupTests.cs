@@ -139,6 +139,7 @@ public sealed class IncompleteBackupTests : BackedUpBank
     public async Task A_continuous_backup_outlasts_the_upgrade_of_its_store()
     {
         await using var tables = await TableServer.StartAsync();
+        await HomeStore.CreateAsync([tables.ConnectionString], Files["key"], origin: "synod/test");
         await using (var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, Files["key"], acceptors: 1))
         {
             await server.OpenBankAsync();

@@ -37,38 +37,14 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
     [InlineData(Alarms, "_small/", "Due", null, null)]
     [InlineData(Alarms, "head_1/small", "Height", null, null)]
     [InlineData(Alarms, "note_1/sweep", "Text", null, null)]
-    public async Task A_lost_or_garbled_row_is_repaired_or_named(
-        string table, string key, string property, string? ifLost, string? ifGarbled)
-    {
-        await original.ResetAsync();
-        var rows = original.Tables.Service.Table(table);
-        var row = (await original.Tables.ReadRowsAsync(table))
-            .Last(one => $"{one.PartitionKey}/{one.RowKey}".Contains(key, StringComparison.Ordinal));
-        await CheckAsync("lost", ifLost, () => rows.DeleteAsync(row, default).AsTask());
+    public Task A_lost_or_garbled_row_is_repaired_or_named(string table, string key, string property, string? ifLost, string? ifGarbled) =>
+        original.CheckRowAsync(table, key, property, ifLost, ifGarbled);
 
-        // No property is negative. Azurite fails a query that compares a number with a value of another type.
-        row[property] = -1L;
-        await CheckAsync("garbled", ifGarbled, () => rows.PutAsync(row, default).AsTask());
-    }
-
-    [TheoryIf(Has.Azurite)]
-    [InlineData("access/locked", "Text", null)]
-    [InlineData("index/secret", "Secret", "index/secret")]
-    public Task So_is_a_row_that_only_a_home_has(string key, string property, string? ifGarbled) =>
-        A_lost_or_garbled_row_is_repaired_or_named(Store, key, property, null, ifGarbled);
-
-    // Without a home, each version of the document is a vote. The second one has the key that was revoked later.
+    // Each version of the document is a vote. The second one has the key that was revoked later.
     [FactIf(Has.Azurite)]
     [Trait("Store", "Any")]
     public async Task A_lost_or_garbled_key_document_is_named()
     {
-        if (original.Tables.Backend.AllowsHome)
-        {
-            const string Report = "first slot is missing";
-            await A_lost_or_garbled_row_is_repaired_or_named(Store, "access/keys", "Text", Report, Report);
-            return;
-        }
-
         await A_lost_or_garbled_vote_is_named("synod/102", 1, "Slot 1 of the key document is lost");
         await A_lost_or_garbled_vote_is_named("synod/102", 3, "Slot 3 of the key document is lost");
     }
@@ -135,13 +111,7 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         }
     }
 
-    private async Task CheckAsync(string name, string? report, Func<Task> damage)
-    {
-        await original.ResetAsync();
-        await damage();
-        var options = original.OptionsIn(_scratch[name]);
-        await original.Books.CheckAsync(options, ["--store", options.Stores[0]], report);
-    }
+    private Task CheckAsync(string name, string? report, Func<Task> damage) => original.CheckAsync(_scratch[name], report, damage);
 
     /// <summary>The servers, and the sound rows and blobs.</summary>
     public sealed class Original : IAsyncLifetime, IDisposable
@@ -150,6 +120,8 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         private Func<Task>? _putBack;
         private TableServer? _tables;
         private TableServer? _blobs;
+
+        internal bool HasHome { get; init; }
 
         internal KnownBooks Books { get; } = new();
 
@@ -165,6 +137,11 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
         {
             _tables = await TableServer.StartAsync();
             _blobs = await TableServer.StartForIndexAsync();
+            if (HasHome)
+            {
+                await HomeStore.CreateAsync([_tables.ConnectionString], _scratch["signing.key"]);
+            }
+
             await Books.FillAsync(OptionsIn(_scratch.Data), ["--store", _tables.ConnectionString], Backup);
             _putBack = await _tables.SaveAsync();
             foreach (var (name, blob) in await _blobs.ReadBlobsAsync())
@@ -188,6 +165,28 @@ public sealed class DamagedTablesTests(DamagedTablesTests.Original original) : I
             Key = _scratch["signing.key"],
             IndexBlobs = _blobs!.ConnectionString,
         };
+
+        internal async Task CheckAsync(string cache, string? report, Func<Task> damage)
+        {
+            await ResetAsync();
+            await damage();
+            var options = OptionsIn(cache);
+            await Books.CheckAsync(options, ["--store", options.Stores[0]], report);
+        }
+
+        internal async Task CheckRowAsync(string table, string key, string property, string? ifLost, string? ifGarbled)
+        {
+            using var caches = new Scratch();
+            await ResetAsync();
+            var rows = Tables.Service.Table(table);
+            var row = (await Tables.ReadRowsAsync(table))
+                .Last(one => $"{one.PartitionKey}/{one.RowKey}".Contains(key, StringComparison.Ordinal));
+            await CheckAsync(caches["lost"], ifLost, () => rows.DeleteAsync(row, default).AsTask());
+
+            // No property is negative. Azurite fails a query that compares a number with a value of another type.
+            row[property] = -1L;
+            await CheckAsync(caches["garbled"], ifGarbled, () => rows.PutAsync(row, default).AsTask());
+        }
 
         internal async Task ResetAsync()
         {

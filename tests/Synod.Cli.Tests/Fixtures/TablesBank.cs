@@ -16,6 +16,12 @@ public sealed class TablesBank : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         _tables = await TableServer.StartAsync();
+        if (!TableServer.IsPostgres)
+        {
+            // With a home, each connection of an audit stands for one acceptor, although one account has all three.
+            await HomeStore.CreateAsync([Connection], _directory["signing.key"], acceptors: 3, origin: "synod/test", serviceId: "books");
+        }
+
         _server = await RunningServer.StartOnTablesAsync(Connection, _directory["signing.key"], acceptors: 3, "books");
         await _server.OpenBankAsync();
     }

@@ -116,7 +116,7 @@ public sealed class ReplicaTests
 
     [FactIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    public async Task A_silo_whose_tables_are_gone_ends_within_thirty_seconds_of_SIGTERM()
+    public async Task A_silo_whose_home_is_gone_ends_within_thirty_seconds_of_SIGTERM()
     {
         using var scratch = new Scratch();
         await using var silo = await StartAndLoseTablesAsync();
@@ -126,7 +126,8 @@ public sealed class ReplicaTests
 
         async Task<SiloProcess> StartAndLoseTablesAsync()
         {
-            var azurite = await SharedAzurite.NewTablesAsync();
+            await using var azurite = await AzuriteServer.StartAsync();
+            await HomeStore.CreateAsync([azurite.ConnectionString], scratch["signing.key"]);
             var started = await SiloProcess.StartAsync(azurite.ConnectionString, scratch["signing.key"], "--data", scratch.Data);
             await BankImport.CreateLedgerAsync(started.Url);
             return started;

@@ -49,7 +49,9 @@ public class TablesTests
         using var scratch = new Scratch();
         var home = await SharedAzurite.NewTablesAsync();
         var other = await SharedAzurite.NewTablesAsync();
-        var location = new TablesLocation([home.ConnectionString, home.ConnectionString, other.ConnectionString], scratch["signing.key"]);
+        string[] connections = [home.ConnectionString, home.ConnectionString, other.ConnectionString];
+        await HomeStore.CreateAsync(connections, scratch["signing.key"]);
+        var location = new TablesLocation(connections, scratch["signing.key"]);
         await using var store = await TablesSiloStore.OpenAsync(location, new SynodSiloOptions { Data = scratch["index"] }, 0, default);
         await using var services = new ServiceCollection().AddLogging().AddSerializer().BuildServiceProvider();
         var storage = store.CreateSlotStorage(3, services);

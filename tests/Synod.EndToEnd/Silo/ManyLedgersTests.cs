@@ -9,7 +9,7 @@ namespace Synod.Silo.Tests;
 /// <summary>The work on tables does not grow with the ledgers that sleep. docs/operate/sizing.md quotes the printed counts.</summary>
 /// <remarks>
 /// A slow machine repeats polls and retries. So equal requests count once, whatever their times and ballots, and each event is counted
-/// together with an idle minute. The list of ledgers is counted apart, and so is Orleans' table of silos.
+/// together with an idle minute. The list of ledgers is counted apart, and so is the list of silos.
 /// </remarks>
 [Collection(nameof(ProcessCluster))]
 [Trait("Tier", "Long")]
@@ -79,13 +79,16 @@ public sealed partial class ManyLedgersTests(ITestOutputHelper output)
     private static TableRequest[] Distinct(OrderedDictionary<string, TableRequest[]> run, string name) =>
     [
         .. run[name].Concat(run[Idle])
-            .Where(request => !IsOfList(request) && request.Table is not ("SynodMembers" or "$batch"))
+            .Where(request => !IsOfList(request) && !IsOfSilos(request) && request.Table != "$batch")
             .Select(request => request.Table == "SynodAlarms" ? request with { Text = TimeOrBallot().Replace(request.Text, "#") } : request)
             .OrderByDescending(request => request.ScannedRows)
             .DistinctBy(request => request.Text),
     ];
 
     private static bool IsOfList(TableRequest request) => request.Text.Contains("_slot_synod_0_", StringComparison.Ordinal);
+
+    private static bool IsOfSilos(TableRequest request) =>
+        request.Table == "SynodMembers" || request.Text.Contains("_slot_synod_101_", StringComparison.Ordinal);
 
     [GeneratedRegex(@"[0-9a-f]{32}|(?<!tenant-\d*)\d+")]
     private static partial Regex TimeOrBallot();

@@ -2,7 +2,6 @@ using Microsoft.Data.Sqlite;
 using Synod.Cli;
 using Synod.Hosting;
 using Synod.Storage.AzureTables;
-using Synod.Storage.Tables.Tests;
 using Xunit.Abstractions;
 
 namespace Synod.Silo.Tests;

@@ -170,6 +170,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     public async Task A_silo_does_not_join_one_of_another_version_and_names_both(string name, string version)
     {
         using var scratch = new Scratch();
+        await HomeStore.CreateAsync([_tables.ConnectionString], scratch["signing.key"]);
         using var other = await StartOtherAsync(name);
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => StartSiloAsync(scratch));
@@ -183,6 +184,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
     public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining()
     {
         using var scratch = new Scratch();
+        await HomeStore.CreateAsync([_tables.ConnectionString], scratch["signing.key"]);
         using var other = BuildOther("unused");
         var table = other.Services.GetRequiredService<IMembershipTable>();
         await table.InitializeMembershipTableAsync(tryInitTableVersion: true, default);
@@ -206,7 +208,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
         Assert.Contains(members, member => member.Status == SiloStatus.Active && member.SiloName != killed.SiloName);
     }
 
-    /// <summary>Starts a silo that has nothing in common with ours but the list of silos.</summary>
+    /// <summary>Starts a silo that has nothing in common with ours but the list of silos in a home.</summary>
     private async Task<IHost> StartOtherAsync(string name)
     {
         var host = BuildOther(name);

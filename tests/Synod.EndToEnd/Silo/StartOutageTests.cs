@@ -21,9 +21,10 @@ public sealed class StartOutageTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     [FactIf(Has.Azurite)]
-    public async Task A_silo_joins_although_each_request_fails_at_first_once_it_asks_for_the_list_of_silos()
+    public async Task A_silo_joins_although_each_request_fails_at_first_once_it_asks_its_home_for_the_list_of_silos()
     {
         var azurite = await SharedAzurite.NewTablesAsync();
+        await HomeStore.CreateAsync([azurite.ConnectionString], _scratch["signing.key"]);
         await using var proxy = new TablesProxy(azurite.Endpoint);
         proxy.IsBusy = (method, target, body) => (!_tries.IsEmpty || Names(body, "SynodMembers")) && FailsAtFirst(method, target, body);
         var options = new SiloOptions([await proxy.StartAsync(azurite.ConnectionString)], _scratch["signing.key"], "http://127.0.0.1:0")

@@ -79,7 +79,7 @@ public sealed class AcceptorAddressTests
     [Fact]
     public async Task The_row_that_a_refused_change_has_left_is_no_acceptor()
     {
-        using var accounts = new SixAccounts(allowsHome: false);
+        using var accounts = new SixAccounts();
         var sets = (await accounts.OpenAsync("a")).Sets;
         accounts['e'].Refuses = true;
         await Assert.ThrowsAsync<AcceptorChangeException>(() => sets.RequestChangeAsync([], ["d", "e"], default));
@@ -91,8 +91,9 @@ public sealed class AcceptorAddressTests
 
     private static async Task<SixAccounts> GrowAsync(bool hasHome)
     {
-        var accounts = new SixAccounts(hasHome);
-        await SixAccounts.ChangeAsync((await accounts.OpenAsync("a")).Sets, [], "bc");
+        var accounts = new SixAccounts();
+        var store = await (hasHome ? accounts.OpenWithHomeAsync("a") : accounts.OpenAsync("a"));
+        await SixAccounts.ChangeAsync(store.Sets, [], "bc");
         return accounts;
     }
 

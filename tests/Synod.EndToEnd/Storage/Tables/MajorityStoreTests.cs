@@ -12,19 +12,32 @@ public sealed class MajorityStoreTests : IDisposable
     public void Dispose() => _accounts.Dispose();
 
     [Theory]
-    [InlineData("abc", null, true, null)]
-    [InlineData("abc", 11, true, null)]
-    [InlineData("a", null, true, "a")]
-    [InlineData("a", 11, false, null)]
-    public async Task Only_three_accounts_or_the_backend_make_a_store_without_a_home(
-        string given, int? limit, bool allowsHome, string? home)
+    [InlineData("abc", null)]
+    [InlineData("abc", 12)]
+    [InlineData("aab", null)]
+    [InlineData("a", null)]
+    [InlineData("a", 12)]
+    public async Task A_new_store_has_no_home(string given, int? limit)
     {
-        using var accounts = new SixAccounts(allowsHome);
+        using var accounts = new SixAccounts();
         await accounts.OpenAsync(given, limit);
 
         var store = await accounts.OpenAsync(given);
 
-        Assert.Equal((home, limit ?? 13), (store.Home, await store.Format.ReadAsync(default)));
+        Assert.Null(store.Home);
+        Assert.Equal(limit ?? 13, await store.Format.ReadAsync(default));
+    }
+
+    [Fact]
+    public async Task A_store_that_is_restored_on_one_account_has_no_home() =>
+        Assert.Null((await _accounts.OpenAsync("a", isRestore: true)).Home);
+
+    [Fact]
+    public async Task A_start_leaves_a_store_its_home()
+    {
+        await _accounts.OpenWithHomeAsync("a");
+
+        Assert.Equal("a", (await _accounts.OpenAsync("a")).Home);
     }
 
     [Theory]
@@ -32,7 +45,7 @@ public sealed class MajorityStoreTests : IDisposable
     [InlineData("abc")]
     public async Task An_old_store_keeps_its_format_while_it_is_read_and_gets_11_when_it_is_served(string given)
     {
-        await _accounts.OpenAsync(given);
+        await (given == "a" ? _accounts.OpenWithHomeAsync(given) : _accounts.OpenAsync(given));
         foreach (var (index, letter) in given.Index())
         {
             var table = _accounts[letter].Table(StoreRow.TableName);

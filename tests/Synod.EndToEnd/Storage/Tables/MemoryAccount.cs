@@ -11,8 +11,6 @@ namespace Synod.Storage.Tables.Tests;
 /// <summary>Accounts in memory, whose connections are their addresses.</summary>
 internal sealed class MemoryBackend(MemoryAccount[] accounts) : ITableBackend
 {
-    public bool AllowsHome { get; init; } = true;
-
     public bool IsEmulated { get; init; }
 
     public StartRetries Start { get; } = new(onWait: null);

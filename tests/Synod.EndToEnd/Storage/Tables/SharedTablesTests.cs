@@ -11,7 +11,7 @@ using Synod.Storage.Contract;
 namespace Synod.Storage.Tables.Tests;
 
 /// <summary>
-/// How a store with a home is made, and opened as it was made. Each test has an emulator of its own: a store's tables have
+/// How a store, by default with a home, is made, and opened as it was made. Each test has an emulator of its own: a store's tables have
 /// fixed names.
 /// </summary>
 [Trait("Tier", "Thorough")]
@@ -20,6 +20,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("synod-tables-").FullName;
     private readonly List<PemCheckpointSigner> _signers = [];
     private EmulatedAccount? _azurite;
+    private bool _hasHome = true;
 
     private string Connection => _azurite!.ConnectionString;
 
@@ -33,9 +34,12 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    [FactIf(Has.Azurite)]
-    public async Task It_is_opened_as_it_was_made()
+    [TheoryIf(Has.Azurite)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task It_is_opened_as_it_was_made(bool hasHome)
     {
+        _hasHome = hasHome;
         var made = await OpenAsync(acceptors: 3, origin: "test.example");
         Assert.Equal(3, made.Acceptors.Count);
         foreach (var acceptor in made.Acceptors)
@@ -73,9 +77,12 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         Assert.Equal(made.StoreId, (await OpenAsync()).StoreId);
     }
 
-    [FactIf(Has.Azurite)]
-    public async Task Its_service_is_the_one_it_was_made_with_and_another_is_refused()
+    [TheoryIf(Has.Azurite)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Its_service_is_the_one_it_was_made_with_and_another_is_refused(bool hasHome)
     {
+        _hasHome = hasHome;
         var made = await OpenAsync(serviceId: "books");
         await made.Acceptors[0].Store!.WriteAsync(Sample.Shard, new Slot(1), Sample.Voted(1), SlotVersion.None, default);
         await RefusedAsync("has the service id 'books'; 'synod' was asked for", serviceId: "synod");
@@ -100,9 +107,12 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         await RefusedAsync("has the service id 'synod'; 'books' was asked for", serviceId: "books");
     }
 
-    [FactIf(Has.Azurite)]
-    public async Task Processes_that_make_it_at_the_same_time_make_one()
+    [TheoryIf(Has.Azurite)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Processes_that_make_it_at_the_same_time_make_one(bool hasHome)
     {
+        _hasHome = hasHome;
         SigningKeyFile.Open(Path.Combine(_folder, "signing.key"), storeIsNew: true).Dispose();
         var stores = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => OpenAsync(acceptors: 3)));
         Assert.Single(stores.Select(store => store.StoreId).Distinct());
@@ -211,6 +221,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
     [FactIf(Has.Azurite)]
     public async Task Invalid_store_options_are_refused()
     {
+        _hasHome = false;
         await RefusedAsync("not 2", acceptors: 2);
         await RefusedAsync("cannot be an origin", origin: "with space");
         await RefusedAsync("A store must have 1, 3, 5 or 7 acceptors, not 2", [Connection, Connection]);
@@ -228,7 +239,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
     private Task<SharedTables> OpenAsync(
         string[] connections, int? acceptors = null, string? origin = null, string key = "signing.key", bool makesKey = false,
         string? serviceId = null, TimeProvider? clock = null) =>
-        connections.Length >= 3
+        _hasHome
             ? HomeStore.OpenAsync(
                 new AzureBackend(), connections, storeIsNew => Signer(key, makesKey || storeIsNew), clock ?? TimeProvider.System, acceptors,
                 origin, serviceId)

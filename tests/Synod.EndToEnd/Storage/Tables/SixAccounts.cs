@@ -16,11 +16,11 @@ internal sealed class SixAccounts : IDisposable
     private readonly PemCheckpointSigner _signer;
     private readonly MemoryAccount[] _accounts;
 
-    public SixAccounts(bool allowsHome = true)
+    public SixAccounts()
     {
         _signer = SigningKeyFile.Open(_scratch["signing.key"], storeIsNew: true);
         _accounts = [.. Of("abcdef").Select(name => new MemoryAccount(name) { Clock = Clock })];
-        Backend = new MemoryBackend(_accounts) { AllowsHome = allowsHome };
+        Backend = new MemoryBackend(_accounts);
     }
 
     public FakeTimeProvider Clock { get; } = new();
@@ -64,8 +64,8 @@ internal sealed class SixAccounts : IDisposable
     public Task<SharedTables> OpenAsync(string letters = "abc", int? maxFormat = null, bool isRestore = false) =>
         SharedTables.OpenOrCreateAsync(Backend, Of(letters), null, null, null, _ => _signer, Clock, default, isRestore, maxFormat);
 
-    public Task<SharedTables> OpenWithHomeAsync(bool isRestore = false) =>
-        HomeStore.OpenAsync(Backend, Of("abc"), _ => _signer, Clock, isRestore: isRestore);
+    public Task<SharedTables> OpenWithHomeAsync(string letters = "abc", bool isRestore = false) =>
+        HomeStore.OpenAsync(Backend, Of(letters), _ => _signer, Clock, isRestore: isRestore);
 
     public Task<SharedTables> ReadAsync(string letters = "abc") => SharedTables.ReadAsync(Backend, Of(letters), null, default);
 

@@ -28,7 +28,7 @@ public sealed class StoreUpgradeTests : IDisposable
     [Fact]
     public async Task A_store_without_keys_stays_open_and_one_account_may_grow_afterwards()
     {
-        await _accounts.OpenAsync("a");
+        await _accounts.OpenWithHomeAsync("a");
         Assert.True(await _accounts.Upgrade("a").RunAsync(default));
         Assert.False(await _accounts.Upgrade("a").RunAsync(default));
 
@@ -92,7 +92,7 @@ public sealed class StoreUpgradeTests : IDisposable
     [Fact]
     public async Task A_start_finishes_the_rows_of_accounts_that_only_the_plan_names()
     {
-        await SixAccounts.ChangeAsync((await _accounts.OpenAsync("a")).Sets, [], "bc");
+        await SixAccounts.ChangeAsync((await _accounts.OpenWithHomeAsync("a")).Sets, [], "bc");
         await InterruptAsync("a", writes: 9);
         Assert.True(await _accounts.Upgrade("a").CheckAsync(default));
 
@@ -104,7 +104,7 @@ public sealed class StoreUpgradeTests : IDisposable
     [Fact]
     public async Task A_home_from_before_the_upgrade_gets_no_majority()
     {
-        await SixAccounts.ChangeAsync((await _accounts.OpenAsync("a")).Sets, [], "bc");
+        await SixAccounts.ChangeAsync((await _accounts.OpenWithHomeAsync("a")).Sets, [], "bc");
         var table = _accounts['a'].Table(StoreRow.TableName);
         var before = await table.GetAsync("store", "acceptor-1", default);
         await _accounts.Upgrade().RunAsync(default);

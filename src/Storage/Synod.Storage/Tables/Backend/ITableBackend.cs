@@ -7,12 +7,6 @@ namespace Synod.Storage.Tables;
 public interface ITableBackend
 {
     /// <summary>
-    /// True if a new store may have a primary account (a "home"): one table service that alone holds the store's list of acceptors and its
-    /// API keys. If false, every new store replicates them on its acceptors, even when it uses a single service.
-    /// </summary>
-    bool AllowsHome => true;
-
-    /// <summary>
     /// True if a table service that once held an acceptor may receive a new acceptor after it was emptied. False if a running process would
     /// mistake the emptied service for one that has lost committed writes.
     /// </summary>

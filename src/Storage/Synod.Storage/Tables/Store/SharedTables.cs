@@ -130,11 +130,8 @@ public sealed record SharedTables(
             StoreOptions.Problem(acceptors, origin)
             ?? ServiceIds.Problem(serviceId)
             ?? (connections.Count == 0 ? "A store needs a connection." : null));
-        var services = StoreTables.Of(backend, connections);
-        var accounts = services.DistinctBy(service => service.ToString()).Count();
-        var opening = new StoreOpening(services, acceptors, origin, serviceId, signerOf, clock, isRestore)
+        var opening = new StoreOpening(StoreTables.Of(backend, connections), acceptors, origin, serviceId, signerOf, clock, isRestore)
         {
-            CreatesMajority = !backend.AllowsHome || accounts >= 3,
             NewFormat = StoreFormats.OfNewStore(maxFormat),
         };
         return await opening.OpenAsync(cancellationToken);

@@ -15,8 +15,8 @@ internal sealed class StoreOpening(
     IReadOnlyList<StoreTables> services, int? acceptors, string? origin, string? serviceId, Func<bool, ICheckpointSigner> signerOf,
     TimeProvider clock, bool isRestore)
 {
-    /// <summary>True if a new store is created without a primary account, so that any majority of its table services can run it.</summary>
-    public bool CreatesMajority { get; init; }
+    /// <summary>True to give a new store a primary account, as versions before 3.0 could. Only tests of such stores set it.</summary>
+    public bool CreatesHome { get; init; }
 
     /// <summary>The format of a new store.</summary>
     public required int NewFormat { get; init; }
@@ -132,7 +132,7 @@ internal sealed class StoreOpening(
         {
             CreatorFormat = isRestore ? 0 : StoreFormats.Newest,
         };
-        if (CreatesMajority)
+        if (!CreatesHome)
         {
             row = row.WithoutHome(services[0], IndexSecretRow.NewSecret(), place => StoreTables.With(services, place.Number).ToString());
         }
