@@ -30,8 +30,7 @@ public sealed class TheirSiloTests : IDisposable
             Assert.Equal(name + "Grain", await theirs.ClassAsync());
         }
 
-        var ledgers = await silo.Grains.GetGrain<IDirectoryGrain>(IDirectoryGrain.Key).ListAsync(default);
-        Assert.Equal(Bank.Name, Assert.Single(ledgers).Name);
+        Assert.Equal(Bank.Name, Assert.Single(await silo.Ledgers.ListLedgersAsync(default)).Name);
     }
 
     [Fact]

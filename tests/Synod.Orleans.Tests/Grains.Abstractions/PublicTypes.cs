@@ -34,7 +34,7 @@ internal static class PublicTypes
     [
         .. Reach(
         [
-            .. Views, .. SignaturesOf(typeof(IDirectoryGrain)),
+            .. Views,
             .. typeof(Entry).Assembly.GetExportedTypes()
                 .Where(type => type.IsSubclassOf(typeof(Entry)) || type.IsSubclassOf(typeof(Command))),
         ]).Except(Models),

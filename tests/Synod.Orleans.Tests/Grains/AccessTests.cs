@@ -67,11 +67,9 @@ public class AccessTests
         var management = cluster.Client.GetGrain<IManagementGrain>(0);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => management.GetHosts());
 
-        // The keys of these grains look like the ledger name "0". A permission for that ledger must not open them.
+        // That grain's key looks like the ledger name "0". A permission for that ledger must not open it.
         Send(keys["0/administer"]);
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => management.GetHosts());
-        await Assert.ThrowsAsync<UnauthorizedAccessException>(
-            () => cluster.Client.GetGrain<IDirectoryGrain>(IDirectoryGrain.Key).ListAsync(default));
 
         Send(keys["administer"]);
         Assert.NotEmpty(await management.GetHosts());

@@ -218,8 +218,8 @@ public class LedgerGrainTests(SharedClusters clusters)
         await using var disks = await ClusterStore.OpenAsync(store);
         await using var cluster = await LedgerCluster.StartAsync(disks);
         await cluster.OpenBankAsync(shards: 2);
-        var directory = cluster.Client.GetGrain<IDirectoryGrain>(IDirectoryGrain.Key);
-        var info = Assert.Single(await directory.ListAsync(default));
+        var ledgers = cluster.Silos[0].ServiceProvider.GetRequiredService<ILedgerService>();
+        var info = Assert.Single(await ledgers.ListLedgersAsync(default));
         Assert.Equal((LedgerCluster.Bank, 2), (info.Name, info.Shards));
         Assert.Equal([0, 1], (await cluster.Ledger.FindAsync(default))!.Heads.Select(h => h.Seen.Shard));
 

@@ -26,7 +26,7 @@ public static class SynodGrains
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Background);
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Clock);
         silo.Services.AddSingleton(services => services.GetRequiredService<HostParts>().Format);
-        silo.Configure<GrainTypeOptions>(types => types.Classes.UnionWith(RouterClasses.Current));
+        silo.Configure<GrainTypeOptions>(types => types.Classes.Add(RouterClasses.Ledger));
         silo.Services.AddSingleton<RefusedCalls>();
         silo.Services.AddSingleton(services => CallAdmission.CreateLimiter(() => services.GetRequiredService<SiloShards>().Memory.Share));
 

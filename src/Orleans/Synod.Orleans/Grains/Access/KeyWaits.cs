@@ -22,7 +22,7 @@ internal sealed class KeyWaits(TimeProvider time)
     public void CountMiss(IGrainContext grain)
     {
         // Routers are reentrant, and serve all callers of a ledger.
-        if (grain.GrainInstance is ILedgerGrain or IDirectoryGrain)
+        if (grain.GrainInstance is ILedgerGrain)
         {
             return;
         }

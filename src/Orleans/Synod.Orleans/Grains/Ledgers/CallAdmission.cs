@@ -61,7 +61,7 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
         }
 
         var called = context.InterfaceMethod.DeclaringType;
-        if (called != typeof(ILedgerGrain) && called != typeof(IApiGrain) && called != typeof(IDirectoryGrain))
+        if (called != typeof(ILedgerGrain) && called != typeof(IApiGrain))
         {
             return TryCancelWaiting(context) ? Task.CompletedTask : context.Invoke();
         }

@@ -238,10 +238,3 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
     private ValueTask<LedgerCalendar> ReadCalendarAsync(CancellationToken cancellationToken) =>
         _service.ReadCalendarAsync(Name, cancellationToken);
 }
-
-/// <summary>The grain that client apps call for the list of ledgers. Like <see cref="LedgerGrain"/>, it only forwards each call.</summary>
-internal abstract class DirectoryGrain(ILedgerService service) : RouterGrain, IDirectoryGrain
-{
-    public Task<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) =>
-        service.ListLedgersAsync(cancellationToken).AsTask();
-}

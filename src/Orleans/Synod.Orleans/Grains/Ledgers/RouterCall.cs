@@ -5,8 +5,8 @@ using Synod.Client;
 namespace Synod.Grains;
 
 /// <summary>
-/// Describes an incoming call of <see cref="ILedgerGrain"/>, <see cref="IDirectoryGrain"/> or <see cref="IApiGrain"/>, so that
-/// <see cref="CallAdmission"/> can queue or refuse it before it runs.
+/// Describes an incoming call of <see cref="ILedgerGrain"/> or <see cref="IApiGrain"/>, so that <see cref="CallAdmission"/> can queue or
+/// refuse it before it runs.
 /// </summary>
 internal readonly struct RouterCall(IIncomingGrainCallContext context)
 {

@@ -18,20 +18,17 @@ internal abstract class RouterGrain : Grain
         ServiceProvider.GetRequiredService<SiloReadiness>().Joined.WaitAsync(cancellationToken);
 }
 
-/// <summary>The concrete classes of the <see cref="RouterGrain"/>s, which a silo registers explicitly.</summary>
+/// <summary>The concrete class of <see cref="Grains.LedgerGrain"/>, which a silo registers explicitly.</summary>
 /// <remarks>
-/// They are private, so that Orleans does not discover them. Orleans would otherwise host them on every silo that has this assembly, even a
-/// silo that does not run Synod. Calls made on such a silo would then stay there, since a stateless worker is activated on its caller's
-/// silo if possible.
+/// It is private, so that Orleans does not discover it. Orleans would otherwise host it on every silo that has this assembly, even a silo
+/// that does not run Synod. Calls made on such a silo would then stay there, since a stateless worker is activated on its caller's silo if
+/// possible.
 /// </remarks>
 internal static class RouterClasses
 {
-    /// <summary>The grain classes. Orleans picks them because they are named like their interfaces.</summary>
-    public static Type[] Current => [typeof(LedgerGrain), typeof(DirectoryGrain)];
+    /// <summary>The grain class. Orleans picks it because it is named like its interface.</summary>
+    public static Type Ledger => typeof(LedgerGrain);
 
     [GrainType(GrainTypes.Ledger)]
     private sealed class LedgerGrain(ILedgerService service) : Grains.LedgerGrain(service);
-
-    [GrainType(GrainTypes.Directory)]
-    private sealed class DirectoryGrain(ILedgerService service) : Grains.DirectoryGrain(service);
 }

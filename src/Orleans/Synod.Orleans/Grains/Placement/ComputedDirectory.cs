@@ -30,13 +30,12 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
     private static readonly GrainType Followers = GrainType.Create(GrainTypes.Standby);
     private static readonly GrainType Silos = GrainType.Create(GrainTypes.Silo);
-    private static readonly GrainType LedgerFronts = GrainType.Create(GrainTypes.Ledger);
-    private static readonly GrainType DirectoryFronts = GrainType.Create(GrainTypes.Directory);
+    private static readonly GrainType Routers = GrainType.Create(GrainTypes.Ledger);
     private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns true if this directory places the grain.</summary>
     public static bool Has(GrainId grain) =>
-        grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos || IsFront(grain.Type);
+        grain.Type == Slots || grain.Type == Shards || grain.Type == Followers || grain.Type == Silos || grain.Type == Routers;
 
     /// <summary>Returns the address of a grain that this directory places; null while no active silo can host it.</summary>
     public GrainAddress? Find(GrainId grain)
@@ -44,7 +43,7 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         var silo = grain.Type == Slots ? places.OfSlots
             : grain.Type == Followers ? places.FollowerOf(grain.Key.ToString()!)
             : grain.Type == Silos ? SiloAddress.FromParsableString(grain.Key.ToString()!)
-            : IsFront(grain.Type) ? places.IsActive ? places.Here : null
+            : grain.Type == Routers ? places.IsActive ? places.Here : null
             : places.LeaderOf(grain.Key.ToString()!);
         return silo is null ? null : new GrainAddress { GrainId = grain, SiloAddress = silo };
     }
@@ -58,7 +57,7 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     /// </remarks>
     public bool TryResolveGrainDirectory(
         GrainType grainType, GrainProperties? properties, [NotNullWhen(true)] out IGrainDirectory? grainDirectory) =>
-        (grainDirectory = IsFront(grainType) ? this : null) is not null;
+        (grainDirectory = grainType == Routers ? this : null) is not null;
 
     public Task<GrainAddress?> Lookup(GrainId grainId) => Task.FromResult(Find(grainId));
 
@@ -82,6 +81,4 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     public Task Unregister(GrainAddress address) => Task.CompletedTask;
 
     public Task UnregisterSilos(List<SiloAddress> siloAddresses) => Task.CompletedTask;
-
-    private static bool IsFront(GrainType type) => type == LedgerFronts || type == DirectoryFronts;
 }

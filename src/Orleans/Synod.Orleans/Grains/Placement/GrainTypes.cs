@@ -11,5 +11,4 @@ internal static class GrainTypes
     public const string Standby = "synod.follower";
     public const string Silo = "synod.silo";
     public const string Ledger = "synod.ledger";
-    public const string Directory = "synod.directory";
 }
