@@ -4,11 +4,11 @@
 import { ask, path } from './api.js';
 import { callersMap } from './caller.js';
 
-/** The account that the first undo of an import opens. Its asset is no money. */
-export const UNDO_MARKER = { id: 'undone-imports', asset: 'NONE/0' };
-
-/** @param {Api.Balance} sum */
-export const isMoney = sum => sum.asset !== UNDO_MARKER.asset;
+/**
+ * False for the asset of the empty account `undone-imports`, which the undo of an import opened before version 3.0.
+ * @param {Api.Balance} sum
+ */
+export const isMoney = sum => sum.asset !== 'NONE/0';
 
 /** @type {Map<string, Promise<string[]>>} */
 const known = callersMap();

@@ -3,7 +3,6 @@
 
 import { hex } from '../../verify/proof.js';
 import { ask, path, withQuery } from '../api.js';
-import { UNDO_MARKER } from '../assets.js';
 import { refused } from '../dialog.js';
 import { h } from '../dom.js';
 import { dateField } from '../fields.js';
@@ -49,12 +48,10 @@ export async function undoImport(ledger, shown) {
       const items = reversals.map(reversal => ({ reverse: { ...reversal, ...flag } }));
       const writes = chunks(items, AT_ONCE).map(some => batch(ledger, some, false));
       const results = await resultsOf(writes[0]).catch(unlessApart) ?? [];
-      const marker = batch(ledger, [{ open: UNDO_MARKER }]);
-      const opening = (await resultsOf(marker))[0].problem ? [] : [marker];
       const own = undos.find(one => one.reverses === shown.id) ?? undos[0];
       return {
         label: `Reverse ${counted(left.length, 'transaction')}`, isGrave: true, to: path(ledger, 'transactions', own.id), expected: [own],
-        writes: [...opening, ...writes], goesOn: true, inPart: 'The ledger refused these reversals. All others succeeded.',
+        writes, goesOn: true, inPart: 'The ledger refused these reversals. All others succeeded.',
         shown: [
           h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
           values.has('date') && h('p', `Those in closed months are reversed on ${period(values.get('date') ?? '')}.`),

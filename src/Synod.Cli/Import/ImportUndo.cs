@@ -62,11 +62,6 @@ internal sealed class ImportUndo(
             await EnsureNoLaterImportAsync(map, query);
         }
 
-        if (await new LedgerLines(client, ledger.Name, cancellationToken).AllowsMarkerAsync())
-        {
-            await client.OpenAccountAsync(ledger.Name, ImportedLine.Marker, cancellationToken);
-        }
-
         await foreach (var results in JudgeLinesAsync(map))
         {
             await SettleAsync(results);

@@ -48,8 +48,6 @@ public sealed class LongHistoryTests
 
         public Task<Asset?> FindChartAssetAsync(AccountId account) => throw new NotSupportedException();
 
-        public Task<bool> AllowsMarkerAsync() => throw new NotSupportedException();
-
         public Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before) => throw new NotSupportedException();
     }
 }

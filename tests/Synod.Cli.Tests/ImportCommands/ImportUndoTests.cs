@@ -46,17 +46,16 @@ public sealed class ImportUndoTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("""{"accounts": "bank"}""", ExitCode.Refused)]
-    [InlineData("""{"accounts": "*", "asset": "EUR/2"}""", ExitCode.Refused)]
-    [InlineData("""{"accounts": "*"}""", ExitCode.Ok)]
-    public async Task An_import_is_undone_and_goes_in_again_under_any_chart(string rule, ExitCode ofMarker)
+    [InlineData("""{"accounts": "bank"}""")]
+    [InlineData("""{"accounts": "*", "asset": "EUR/2"}""")]
+    [InlineData("""{"accounts": "*"}""")]
+    public async Task An_import_is_undone_and_goes_in_again_under_any_chart(string rule)
     {
         await ImportAsync();
         _directory.Write("chart", $$"""{"rules": [{{rule}}]}""");
         await _server.RunAsync("chart", "set", _directory["chart"]);
 
         Assert.StartsWith("3 undone", (await UndoAsync()).Out, StringComparison.Ordinal);
-        Assert.Equal(ofMarker, (await _server.RunAsync("account show undone-imports")).Code);
         Assert.StartsWith("3 new", (await ImportAsync()).Out, StringComparison.Ordinal);
         Assert.Equal("4440", await BalanceAsync("bank"));
     }

@@ -69,17 +69,6 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
             ? known.DebitLimits is [_, ..]
             : (await ReadChartAsync()).RuleOf(account)?.DebitLimits is [_, ..];
 
-    public async Task<bool> AllowsMarkerAsync()
-    {
-        if (await client.ReadKeysAsync(ledger, cancellationToken) is [{ Members: not null }, ..])
-        {
-            return false;
-        }
-
-        var marker = ImportedLine.Marker;
-        return (await ReadChartAsync()).Allows(marker.Id, marker.Asset, marker.NormalSide);
-    }
-
     public async Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before)
     {
         var period = await client.ReadPeriodStatementAsync(ledger, account, new(default, before), 1, cancellationToken: cancellationToken);

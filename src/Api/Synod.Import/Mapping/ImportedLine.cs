@@ -13,13 +13,6 @@ internal static class ImportedLine
     /// <summary>The key under which a line of a closed period keeps its own day.</summary>
     public const string DayKey = "lineDate";
 
-    /// <summary>
-    /// The account that the first undo opens where the ledger allows it. It never has money. Imports of versions up to 1.3 look for undone
-    /// lines only if it exists.
-    /// </summary>
-    public static OpenAccount Marker { get; } = new(
-        AccountId.Parse("undone-imports"), Asset.Parse("NONE/0"), NormalSide.Credit, Overdraft.None, Metadata.None);
-
     /// <summary>The id of a line's transaction after this many undos.</summary>
     public static TransactionId IdAfter(TransactionId id, int undos) => undos == 0 ? id : IdText.Derive(id, $"/{undos + 1}");
 

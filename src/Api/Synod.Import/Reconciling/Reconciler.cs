@@ -131,8 +131,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
     // An account that the mapping has no terms for is left to the ledger's chart.
     private async Task<List<Command>> AccountsToOpenAsync(List<Command> bookings, ImportMap map, Asset asset)
     {
-        var undoes = bookings.OfType<ReverseTransaction>().Any();
-        List<Command> missing = undoes && await source.AllowsMarkerAsync() ? [ImportedLine.Marker] : [];
+        List<Command> missing = [];
         var transfers = bookings.OfType<SubmitTransaction>().SelectMany(booking => booking.Transfers);
         foreach (var id in transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }).Distinct())
         {

@@ -26,9 +26,6 @@ internal interface ILedgerLines
     /// <summary>True if an account has a debit limit, or will get one from the chart when it is opened.</summary>
     Task<bool> IsLimitedAsync(AccountId account);
 
-    /// <summary>False if the ledger would refuse <see cref="ImportedLine.Marker"/>: by its chart, or as a consortium.</summary>
-    Task<bool> AllowsMarkerAsync();
-
     /// <summary>An account's debits less its credits, of all postings that are effective before a time.</summary>
     Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before);
 }
