@@ -166,18 +166,11 @@ internal sealed class RestoreRun(BackupFolder folder)
 
         try
         {
-            // The list of ledgers comes last, and in order: earlier versions open unfinished tables, and must find no ledger with holes.
-            foreach (var group in folder.Shards.OrderBy(shard => shard == ShardKey.Directory).SelectMany(GroupsOf))
+            foreach (var group in folder.Shards.SelectMany(GroupsOf))
             {
-                var isList = group[0].Shard == ShardKey.Directory;
-                if (isList)
-                {
-                    await writing;
-                }
-
                 // A group is read and encoded while the one before it is written.
                 var before = writing;
-                writing = WriteGroupAsync(group, isList ? 1 : requests, before);
+                writing = WriteGroupAsync(group, before);
                 await before;
             }
         }
@@ -188,9 +181,9 @@ internal sealed class RestoreRun(BackupFolder folder)
 
         return written;
 
-        async Task WriteGroupAsync(List<NewSlot> group, int count, Task before)
+        async Task WriteGroupAsync(List<NewSlot> group, Task before)
         {
-            var parts = group.Chunk((group.Count + count - 1) / count);
+            var parts = group.Chunk((group.Count + requests - 1) / requests);
             await Task.WhenAll([before, .. acceptors.SelectMany(_ => parts, InsertAsync)]);
             progress.Report(written += group.Count);
         }
