@@ -61,6 +61,5 @@ internal sealed class StoreMemory(CreationRules rules, string key, bool isEmulat
         _file?.Save(new Served(store.StoreId));
     }
 
-    // Version 1.10 needs both flags, and with them refuses a successor too.
-    private sealed record Served(string Id, bool HasKeys = true, bool HasFixedOrigin = true);
+    private sealed record Served(string Id);
 }
