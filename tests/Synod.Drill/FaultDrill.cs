@@ -104,14 +104,8 @@ internal sealed partial class FaultDrill : IAsyncDisposable
         await _payments.StartAsync();
         await _crowd.StartAsync();
         await _quiet.StartAsync();
-
-        // Another build may be older than replacements.
-        if (_plan is { Build: null, Beside: null })
-        {
-            await _cards.StartAsync();
-            await Task.WhenAll(_orders.Select(races => races.StartAsync()));
-        }
-
+        await _cards.StartAsync();
+        await Task.WhenAll(_orders.Select(races => races.StartAsync()));
         _busy.Start();
     }
 

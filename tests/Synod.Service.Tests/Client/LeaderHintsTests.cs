@@ -50,7 +50,7 @@ public sealed class LeaderHintsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_read_replica_or_an_older_silo_gets_no_request_and_is_seldom_asked()
+    public async Task A_read_replica_gets_no_request_and_is_seldom_asked()
     {
         _silos.Aliases.Remove("c");
 

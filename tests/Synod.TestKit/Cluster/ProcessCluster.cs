@@ -127,11 +127,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     {
         try
         {
-            // Early releases have no route "whole".
             using var response = await _http.GetAsync($"{member.Url}/health/{health}");
-            return response.IsSuccessStatusCode ? null
-                : response.StatusCode == HttpStatusCode.NotFound && health == "whole" ? await FindProblemAsync(member, "ready")
-                : $"\nMember {member.Number}: {await response.Content.ReadAsStringAsync()}";
+            return response.IsSuccessStatusCode ? null : $"\nMember {member.Number}: {await response.Content.ReadAsStringAsync()}";
         }
         catch (Exception error) when (error is HttpRequestException or TaskCanceledException)
         {

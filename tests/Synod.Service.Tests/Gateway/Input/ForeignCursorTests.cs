@@ -77,7 +77,6 @@ public sealed class ForeignCursorTests : IAsyncLifetime
         Assert.Empty(page.Events);
     }
 
-    // Version 1.9 reads a cursor with the same Split.
     [Theory]
     [InlineData(0u)]
     [InlineData(7u)]

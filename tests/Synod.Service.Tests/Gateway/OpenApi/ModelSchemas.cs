@@ -121,7 +121,8 @@ internal static class ModelSchemas
         // An empty list is a page, and never the answer to a read by ids.
         member.MinItems = (model, name) is ("Accounts", "accounts") ? 1 : member.MinItems;
 
-        // Balance is also the schema of a GroupBalance, which has no period. Older services have a shorter status and shorter limits.
+        // Balance is also the schema of a GroupBalance, which has no period. The service always sends the other fields, but requiring them
+        // would change their types in the generated clients.
         if ((model, name) is ("Balance", "opening" or "closing") or ("Status", "lastBackup" or "mending" or "copies")
             or ("DebitLimitUsage", "extra" or "left"))
         {
