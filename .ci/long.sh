@@ -7,8 +7,8 @@
 # shellcheck source=.ci/inputs.sh
 source .ci/inputs.sh
 
-# RolloutTests upgrades from this commit, version 1.10.0, and returns to it.
-previous_release=5d3486106961b49451ca7a378aefebc8112d2e93
+# RolloutTests upgrades from this commit, version 2.0.0, and returns to it.
+previous_release=0a4bb501fe937fb53e29d049123148474b66795a
 
 # Classes run in batches, since each test host spends many seconds on its start and on compiling. These are their sizes.
 declare -A batch_sizes=([packages]=16 [processes]=6 [postgres]=6 [service]=12 [orleans]=16 [simulation]=16 [storage]=16)

@@ -220,12 +220,22 @@ public sealed class RollScriptTests
         await apps.AssertFailsAsync("'azd env set SYNOD_INDEX_GIB 0'", "", "new");
     }
 
-    [FactIf(Has.Linux)]
-    public async Task Silos_of_another_protocol_are_replaced_only_together()
+    // The apps of 2.0 have the tag 5, and earlier ones have none.
+    [TheoryIf(Has.Linux)]
+    [InlineData("5")]
+    [InlineData(null)]
+    public async Task Silos_of_another_protocol_are_replaced_only_together(string? protocol)
     {
         const string Refusal = "such as 2.0: 0 1 2. The upgrade needs a full stop";
         await using var apps = await Apps.DeployAsync();
-        Assert.All(apps.Deployments.Values, silo => Assert.True(silo.Remove("siloProtocol")));
+        foreach (var silo in apps.Deployments.Values)
+        {
+            Assert.True(silo.Remove("siloProtocol"));
+            if (protocol is not null)
+            {
+                silo["siloProtocol"] = protocol;
+            }
+        }
 
         await apps.AssertFailsAsync(Refusal, "", "new");
         await apps.AssertFailsAsync(Refusal, "", "new", "--force");

@@ -81,19 +81,16 @@ public sealed class RolloutTests(ITestOutputHelper log)
 
     private static string ConstantOf(string infra, string file, string name)
     {
-        // An older build has the file in another folder.
+        // Another version may have the file in another folder.
         var source = File.ReadAllText(Directory.GetFiles(Path.Combine(infra, "..", "src"), file, SearchOption.AllDirectories).Single());
         return Assert.Single(Regex.Matches(source, $@"const int {name} = (\d+);")).Groups[1].Value;
     }
 
     private static async Task StopAndStartAsync(LocalSilos apps, string build)
     {
-        if (build == ThisBuild)
-        {
-            var refused = await apps.TryRollAsync(build);
-            Assert.Contains("needs a full stop", refused.Error, StringComparison.Ordinal);
-            Assert.Empty(apps.Events);
-        }
+        var refused = await apps.TryRollAsync(build);
+        Assert.Contains("needs a full stop", refused.Error, StringComparison.Ordinal);
+        Assert.Empty(apps.Events);
 
         await apps.RollAsync(build, "--together");
         Assert.Equal(["stop 0", "stop 1", "stop 2", "start 0", "start 1", "start 2"], apps.Events);

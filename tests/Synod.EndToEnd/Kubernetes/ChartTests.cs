@@ -333,10 +333,15 @@ public sealed class ChartTests : IDisposable
         await RunAsync(Upgrade + ",forceRevision=3");
         Assert.NotEqual(first, await ReadAsync("statefulset/synod", "metadata.uid"));
 
-        // The chart of 1.10 names no protocol. No controller runs here that could finish a deletion in the foreground.
-        await RunAsync("kubectl annotate statefulset synod -n books synod/protocol-");
-        (_, _, refusal) = await Tool.TryAsync(Line(Upgrade + ",forceRevision=4"));
-        Assert.Matches("needs a full stop.*kubectl delete statefulset synod --namespace books", refusal);
+        // The chart of 2.0 names the protocol 5, and earlier ones name none.
+        foreach (var annotation in (string[])["synod/protocol=5", "synod/protocol-"])
+        {
+            await RunAsync($"kubectl annotate statefulset synod -n books --overwrite {annotation}");
+            (_, _, refusal) = await Tool.TryAsync(Line(Upgrade + ",forceRevision=4"));
+            Assert.Matches("needs a full stop.*kubectl delete statefulset synod --namespace books", refusal);
+        }
+
+        // No controller runs here that could finish a deletion in the foreground.
         await RunAsync("kubectl delete statefulset synod -n books");
         await RunAsync(Upgrade);
         Assert.Contains("synod/protocol", await RunAsync("kubectl get statefulset synod -n books -o json"), StringComparison.Ordinal);
