@@ -152,7 +152,7 @@ public sealed class ServerCommand
     {
         var unread = (
             from option in Options.Except(_service.AlwaysFromVariables)
-            where !option.Hidden && parsed.GetResult(option) is not { Implicit: false }
+            where parsed.GetResult(option) is not { Implicit: false }
             let variable = OptionMaker.VariableOf(option.Name)
             where environment(variable) is not (null or "" or "false")
             select (Variable: variable, Option: option.Name)).ToArray();

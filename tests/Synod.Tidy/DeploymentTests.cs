@@ -17,9 +17,6 @@ public class DeploymentTests
     {
         var settings = Repository.Read("src/Orleans/Synod.Orleans.Host/SiloSettings.cs")
             + Repository.Read("src/Api/Synod.Server.Shared/ServiceArguments.cs");
-
-        // Hidden options are accepted without effect.
-        settings = Regex.Replace(settings, "readonly Option<.*Hidden = true.*", "");
         var options = Find(settings, @"""--([a-z-]+)""");
 
         Assert.Equal(Regex.Count(settings, @"readonly Option<"), options.Length);

@@ -85,8 +85,7 @@ public sealed record ParsedLine(ParseResult Result, string? Mistyped)
 
     private static string Describe(string name, Option? before, List<Option> options, Command command)
     {
-        var names = options.Where(option => !option.Hidden).SelectMany(option => option.Aliases.Prepend(option.Name))
-            .Where(LooksLikeOption).ToArray();
+        var names = options.SelectMany(option => option.Aliases.Prepend(option.Name)).Where(LooksLikeOption).ToArray();
         if (names.Contains(name))
         {
             return before is { Arity.MinimumNumberOfValues: > 0 }

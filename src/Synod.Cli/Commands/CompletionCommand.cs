@@ -64,7 +64,7 @@ internal static class CompletionCommand
 
         return open is not null ? ChoicesOf(open) : command.Subcommands
             .Concat<Symbol>(command.Options.Union(root.Options.Where(option => option.Recursive)))
-            .Where(symbol => !symbol.Hidden).Select(symbol => symbol.Name).Concat(command.Arguments.SelectMany(ChoicesOf));
+            .Select(symbol => symbol.Name).Concat(command.Arguments.SelectMany(ChoicesOf));
     }
 
     private static IEnumerable<string> ChoicesOf(Symbol symbol) =>

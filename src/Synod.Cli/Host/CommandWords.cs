@@ -120,5 +120,5 @@ internal static class CommandWords
             : [];
     }
 
-    private static IEnumerable<string> NamesIn(Command group) => group.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
+    private static IEnumerable<string> NamesIn(Command group) => group.Subcommands.Select(one => one.Name);
 }

@@ -21,7 +21,7 @@ internal sealed class CommandTables
         _shared = [tables.Stores, tables.ServiceId, buckets.S3Endpoint, buckets.Addressing, buckets.Blobs, .. lists];
     }
 
-    public IEnumerable<string> Names => _root.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
+    public IEnumerable<string> Names => _root.Subcommands.Select(command => command.Name);
 
     public string Common() => Table(_common.DistinctBy(option => option.Name).Select(Row));
 
@@ -36,7 +36,7 @@ internal sealed class CommandTables
         IEnumerable<string> Sections(Command command, string parent)
         {
             var path = $"{parent} {command.Name}";
-            var below = command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => Sections(inner, path));
+            var below = command.Subcommands.SelectMany(inner => Sections(inner, path));
             return command.Action is null ? below : below.Prepend(Section(command, path, links));
         }
     }
@@ -72,7 +72,7 @@ internal sealed class CommandTables
 
     private string Section(Command command, string path, Dictionary<string, string> links)
     {
-        var options = command.Options.Except(_common).Where(option => !option.Hidden).ToList();
+        var options = command.Options.Except(_common).ToList();
         var own = options.FindAll(option => option.Required || !links.ContainsKey(KeyOf(option)));
         foreach (var option in own)
         {
