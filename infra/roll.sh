@@ -535,8 +535,9 @@ find_unlike
   "The upgrade needs a full stop, so no silo was changed. When you are ready for some minutes of outage, run 'infra/roll.sh --together'."
 
 keep_settings
-[ "${SYNOD_MAX_FORMAT:-11}" -ge 11 ] 2>/dev/null ||
-  fail "SYNOD_MAX_FORMAT is at least 11, which '${SYNOD_MAX_FORMAT-}' is not. For no limit, set it to ''."
+[ "${SYNOD_MAX_FORMAT:-12}" -ge 12 ] 2>/dev/null ||
+  fail "SYNOD_MAX_FORMAT is at least 12, which '${SYNOD_MAX_FORMAT-}' is not, so no silo was changed." \
+    "To keep a rollback to version 2.0 possible, run 'azd env set SYNOD_MAX_FORMAT 12'. For no limit, set it to ''."
 failover=${SYNOD_FAILOVER_AFTER:-0.5}
 printf '%s\n' "$failover" | grep -Eqx '0\.[1-9][0-9]*|[1-4](\.[0-9]+)?|5(\.0+)?' ||
   fail "SYNOD_FAILOVER_AFTER is a number of seconds from 0.1 to 5, which '$failover' is not."

@@ -29,7 +29,7 @@ tlsSecret: ''
 # True to run without `tlsSecret`, for trying out or if a service mesh encrypts. API keys then reach the pods unencrypted.
 plaintext: false
 
-# Refuses features that would raise the store's format above this, so that a rollback stays possible. At least 11, or 0 for no limit.
+# Refuses features that would raise the store's format above this, so that a rollback stays possible. At least 12, or 0 for no limit.
 maxFormat: 0
 
 # The pods create no store once one of them has been ready. True forbids it from the start, as for a database that you have restored.

@@ -79,7 +79,7 @@ public sealed class DiskTests : IDisposable
         await AssertFailsAsync<OptionsValidationException>(
             options => options.FailoverAfter = default, "FailoverAfter must be from 0.1 to 5");
         await AssertFailsAsync<OptionsValidationException>(
-            options => options.MaxFormat = 10, "SynodSiloOptions.MaxFormat must be at least 11, not '10'.");
+            options => options.MaxFormat = 11, "SynodSiloOptions.MaxFormat must be at least 12, not '11'.");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Acceptors = 2, "1, 3, 5 or 7 acceptors, not 2");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Origin = "a b", "'a b' cannot be an origin");
         await AssertFailsAsync<StoreDirectoryException>(options => options.Data = _scratch.Write("file", ""), _scratch["file"]);

@@ -2,7 +2,7 @@ using Synod.Engine.Access;
 
 namespace Synod.Runtime;
 
-/// <summary>Creates API keys in a store that allows every format.</summary>
+/// <summary>Creates API keys with fewer arguments.</summary>
 public static class KeyShortcuts
 {
     /// <summary>Creates a key without a rate or an expiry. It returns null if the key is refused.</summary>
@@ -24,6 +24,6 @@ public static class KeyShortcuts
         this AccessControl access, string name, IReadOnlyList<Permission> may, int? rate, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(access);
-        return access.CreateAsync(name, may, rate, expiresAt: null, requireFormat: _ => default, cancellationToken);
+        return access.CreateAsync(name, may, rate, expiresAt: null, cancellationToken);
     }
 }

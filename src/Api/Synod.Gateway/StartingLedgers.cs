@@ -95,10 +95,6 @@ public sealed class StartingLedgers : ILedgerService
         Ledgers.RequireFormatAsync(format, cause, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask UseFeatureAsync(StoreFeature feature, CancellationToken cancellationToken) =>
-        Ledgers.UseFeatureAsync(feature, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
         Ledgers.CreateLedgerAsync(ledger, cancellationToken);
 

@@ -102,7 +102,7 @@ internal sealed class ServiceArguments(OptionMaker make)
 
     private readonly Option<int?> _maxFormat = make.ShardNumber(
         "--max-format",
-        "Refuse features that would raise the store's format above this, so that a rollback stays possible: 11 for version 1.10. "
+        "Refuse features that would raise the store's format above this, so that a rollback stays possible: 12 for version 2.0. "
         + "Among silos the lowest counts. Default: no limit.",
         format => new ShardOptions { MaxFormat = format });
 

@@ -55,10 +55,6 @@ public sealed record Permission(Right Right, LedgerName? Ledger, string? Account
         ["manage"] = Right.Manage,
     };
 
-    /// <summary>The feature that a store needs in order to keep these permissions; null if every store can keep them.</summary>
-    public static StoreFeature? FindFeature(IEnumerable<Permission> may) =>
-        may.Any(permission => permission.Right is Right.Call or Right.Follow or Right.Manage) ? StoreFeature.NewerPermission : null;
-
     /// <summary>True if <see cref="Right.Manage"/> allows a command, whatever the state of its account.</summary>
     /// <remarks>A debit-normal account can be debited without limit, so it is a source of money like one with an overdraft.</remarks>
     public static bool IsManagement(Command command) => command switch

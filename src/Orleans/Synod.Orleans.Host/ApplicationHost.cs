@@ -4,7 +4,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Storage;
 using Synod.Gateway;
-using Synod.Ledger;
 using Synod.Orleans;
 
 namespace Synod.Silo;
@@ -52,7 +51,7 @@ internal sealed class ApplicationHost : ISiloHosts
             _grainState = IGrainStateStore.Of(options.GrainStorage ?? throw new SiloStartException(
                 "--grain-storage or SYNOD_GRAIN_STORAGE is missing. It names the place for the state of the application's grains."));
             builder.UseOrleans(_grainState.AddTo);
-            AliasBinder.AddTo(builder.Services, writesAliases: !(options.MaxFormat < StoreFeature.HashedGrainRow.Format));
+            AliasBinder.AddTo(builder.Services);
         }
 
         _starting.AddLastTo(builder.Services);

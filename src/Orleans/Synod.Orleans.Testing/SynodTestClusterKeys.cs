@@ -90,7 +90,7 @@ public static class SynodTestClusterKeys
         var views = KeysOf(silos);
 
         // A store in memory declares no format, so there is none to raise.
-        var (_, secret) = await views[0].CreateAsync(name, may, rate: null, expiresAt: null, _ => default, CancellationToken.None);
+        var (_, secret) = await views[0].CreateAsync(name, may, rate: null, expiresAt: null, CancellationToken.None);
         await Task.WhenAll(views.Select(view => view.RefreshAsync(CancellationToken.None)));
         return secret;
     }

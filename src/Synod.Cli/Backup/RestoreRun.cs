@@ -47,7 +47,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     /// <summary>The time of the newest block.</summary>
     public Timestamp NewestBlock { get; private set; }
 
-    /// <summary>The format of a store that has these blocks.</summary>
+    /// <summary>The lowest format that a new store with these blocks may have.</summary>
     public int Format { get; private set; } = StoreFormats.OldestWritten;
 
     /// <summary>The public halves of all keys that the chains name.</summary>
@@ -257,7 +257,7 @@ internal sealed class RestoreRun(BackupFolder folder)
             InDoubt += isInDoubt ? 1 : 0;
             var header = applied.Block.Header;
             last = header;
-            Format = Math.Max(Format, applied.StoreFormat);
+            Format = Math.Max(Format, applied.Feature?.Format ?? StoreFormats.First);
             if (header.Timestamp > NewestBlock)
             {
                 NewestBlock = header.Timestamp;

@@ -9,7 +9,9 @@ internal static class FormatOptions
         "--max-format", "N", description,
         text => int.TryParse(text, out var format) && format >= StoreFormats.OldestWritten
             ? format
-            : throw new FormatException($"Use a whole number, at least {StoreFormats.OldestWritten}."));
+            : throw new FormatException(
+                $"Use a whole number, at least {StoreFormats.OldestWritten}, which is the format of version 2.0. "
+                + "Leave it out for the newest format."));
 
     /// <summary>Warns if a command that has written to a store has thereby raised its format.</summary>
     public static void NoteRaise(CommandSession session, int before)

@@ -12,6 +12,9 @@ namespace Synod.Cli;
 /// <summary><c>synod key</c>: manages access keys. With direct access to the store it needs neither a running service nor a key.</summary>
 internal sealed class KeyCommands
 {
+    // Programs that read only older formats cannot read a key with the permission call, follow or manage.
+    private const int FirstFormatWithNewerRights = 12;
+
     private readonly Option<string> _data = Parsed.Option(
         "--data", "DIR",
         "The data directory of a local service, running or stopped. In a cluster, a majority of the nodes must be running.", Parsed.Path);
@@ -62,9 +65,9 @@ internal sealed class KeyCommands
                 throw CliException.Usage("--start-over needs --data or --store, and takes no --rate or --expires.");
             }
 
-            if (store is not null && Permission.FindFeature(permissions) is { } feature)
+            if (store is not null && permissions.Any(permission => permission.Right is Right.Call or Right.Follow or Right.Manage))
             {
-                await RequireFormatAsync(session, feature);
+                await RequireFormatOfNewerRightsAsync(session);
             }
 
             var named = session.Get(name);
@@ -98,24 +101,22 @@ internal sealed class KeyCommands
             || await access.TryStartOverAsync(store, name, may, startsOver, session.Cancel) is not { } made)
         {
             await access.OpenAsync(store, session.Cancel);
-
-            // The command has checked the store's format.
-            made = await access.CreateAsync(name, may, rate, end, requireFormat: _ => default, session.Cancel);
+            made = await access.CreateAsync(name, may, rate, end, session.Cancel);
         }
 
         return ResponseMapper.Of(made.Key, null) with { Secret = made.Secret };
     }
 
-    // Only a running service knows whether all processes allow a format, so this command raises none.
-    private async Task RequireFormatAsync(CommandSession session, StoreFeature feature)
+    // This command raises no format, since an older version may be serving the store.
+    private async Task RequireFormatOfNewerRightsAsync(CommandSession session)
     {
         var format = await _tables.Locate(session, session.Get(_data))!.ReadFormatAsync(session);
-        if (format < feature.Format)
+        if (format < FirstFormatWithNewerRights)
         {
             throw new CliException(
                 ExitCode.Refused,
-                $"The store has format {format}, and {feature.Name} needs format {feature.Format}. Create the key through the running "
-                + "service, without --data or --store, which raises the format. 'administer' includes both permissions, in every format.");
+                $"The store has format {format}, and the permissions call, follow and manage need format {FirstFormatWithNewerRights}. "
+                + "Start this version's service on the store first, which raises the format. 'administer' works in every format.");
         }
     }
 

@@ -35,7 +35,7 @@ internal static class RestoreCommand
                 + "Also pass --after-loss or --nothing-lost. Omit --replace for a restore drill.",
         };
         var maxFormat = FormatOptions.MaxFormat(
-            "Give the new store at most this format, and refuse a backup that needs more: 11 for version 1.10. Default: the newest.");
+            "Give the new store at most this format, and refuse a backup that needs more: 12 for version 2.0. Default: the newest.");
         var grainStorage = GrainStorageOptions.OfRestore();
         var command = new Command("restore", "Restore a backup to a new store: a directory, a cluster of nodes, or a database.")
         {

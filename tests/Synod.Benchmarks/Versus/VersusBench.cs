@@ -95,7 +95,7 @@ internal sealed class VersusBench : IAsyncDisposable
         var access = new AccessControl(new CryptographicEntropy(), TimeProvider.System);
         await access.OpenAsync(new AccessFile(data), cancellationToken);
         Permission[] may = [new(Right.Administer, null, null)];
-        return (await access.CreateAsync("bench", may, rate: null, expiresAt: null, _ => default, cancellationToken)).Secret;
+        return (await access.CreateAsync("bench", may, rate: null, expiresAt: null, cancellationToken)).Secret;
     }
 
     private async Task<Build> StartServerAsync(string program, VersusPlan plan, CancellationToken cancellationToken)

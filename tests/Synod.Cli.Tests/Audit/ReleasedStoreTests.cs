@@ -55,11 +55,68 @@ public sealed class ReleasedStoreTests : IDisposable
             await server.StopAsync();
         }
 
-        Assert.Equal(11, ReadFormat());
+        Assert.Equal(12, ReadFormat());
         await CliRun.AssertAuditAsync(_scratch.Data);
     }
 
-    private int ReadFormat() => Read<JsonElement>("data/synod.json").GetProperty("format").GetInt32();
+    [Fact]
+    public async Task A_backup_of_format_11_is_restored_in_format_12()
+    {
+        Unpack("format-11.tar.gz");
+        await OkAsync(CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere"]));
+
+        await OkAsync(CliRun.Of(["restore", _scratch["backup"], "--data", _scratch["restored"], "--max-format", "12"]));
+
+        Assert.Equal((11, 12), (ReadFormat(), ReadFormat("restored")));
+        await CliRun.AssertAuditAsync(_scratch["restored"]);
+    }
+
+    [Fact]
+    public async Task Only_ledgers_that_are_created_after_format_11_have_marked_event_ids_and_restores_keep_them()
+    {
+        Unpack("format-11.tar.gz");
+        await using var server = await RunningServer.StartCopyAsync(_scratch.Data);
+        await OkAsync(server.RunAsync("clock accept"));
+        await OkAsync(CliRun.Of($"ledger create new --server {server.Url}"));
+        await OkAsync(CliRun.Of($"account open holder --asset USD/2 --ledger new --server {server.Url}"));
+        await OkAsync(CliRun.Of(["backup", "--data", _scratch.Data, "-o", _scratch["backup"], "--key-kept-elsewhere"]));
+        await OkAsync(CliRun.Of(["restore", _scratch["backup"], "--data", _scratch["restored"], "--ledger", "new"]));
+        await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
+
+        Assert.Matches(@"^[01]\.\d+$", await ReadFirstEventIdAsync(server.Url, "bank"));
+        Assert.Matches(@"^0\.\d+\.[0-9a-f]{8}$", await ReadFirstEventIdAsync(server.Url, "new"));
+        Assert.Equal(await ReadFirstEventIdAsync(server.Url, "new"), await ReadFirstEventIdAsync(restored.Url, "new"));
+    }
+
+    [Theory]
+    [InlineData("call")]
+    [InlineData("bank/call")]
+    [InlineData("follow")]
+    [InlineData("manage")]
+    public async Task A_key_with_a_permission_of_format_12_is_not_stored_before_a_start_has_raised_the_format(string permission)
+    {
+        Unpack("format-11.tar.gz");
+
+        var refused = await CreateKeyAsync("app", permission);
+        await OkAsync(CreateKeyAsync("admin", "administer"));
+
+        Assert.Equal((ExitCode.Refused, 11), (refused.Code, ReadFormat()));
+        Assert.Matches(@"need\s+format\s+12", refused.Error);
+        await (await RunningServer.StartCopyAsync(_scratch.Data)).DisposeAsync();
+        await OkAsync(CreateKeyAsync("app", permission));
+
+        Task<CliRun> CreateKeyAsync(string name, string may) => CliRun.Of(["key", "create", name, "--may", may, "--data", _scratch.Data]);
+    }
+
+    private static async Task<string?> ReadFirstEventIdAsync(string url, string ledger)
+    {
+        using var http = new HttpClient();
+        using var page = JsonDocument.Parse(await http.GetStringAsync($"{url}/v1/ledgers/{ledger}/events?wait=0"));
+        return page.RootElement.GetProperty("events")[0].GetProperty("id").GetString();
+    }
+
+    private int ReadFormat(string directory = "data") =>
+        Read<JsonElement>($"{directory}/synod.json").GetProperty("format").GetInt32();
 
     private void Unpack(string name)
     {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Synod.Ledger;
 using Synod.Server;
 using Synod.Storage.Sqlite;
@@ -18,64 +17,29 @@ public sealed class MaxFormatTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [Theory]
-    [InlineData(11)]
-    [InlineData(12)]
-    public async Task A_store_keeps_its_format_without_the_limit_until_it_is_raised(int limit)
+    [Fact]
+    public async Task A_store_keeps_its_format_without_the_limit_until_it_is_raised()
     {
-        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = limit }))
+        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = 12 }))
         {
             await limited.OpenBankAsync();
             var refused = await limited.RunAsync("store raise-format");
             Assert.Equal(ExitCode.Refused, refused.Code);
-            Assert.Matches($@"format\s+{StoreFormats.Newest},\s+and\s+--max-format\s+{limit}", refused.Error);
+            Assert.Matches($@"format\s+{StoreFormats.Newest},\s+and\s+--max-format\s+12", refused.Error);
         }
 
         await using var server = await RunningServer.StartAsync(Options);
-        Assert.Equal(limit, await FormatAsync(server.Url));
+        Assert.Equal(12, await FormatAsync(server.Url));
         await RunAsync(server.Url, "store raise-format");
         Assert.Equal(StoreFormats.Newest, await FormatAsync(server.Url));
-    }
-
-    [Fact]
-    public async Task Only_ledgers_that_are_created_in_format_12_have_marked_event_ids_and_restores_keep_them()
-    {
-        await (await RunningServer.StartAsync(Options with { MaxFormat = 11 })).DisposeAsync();
-        await using var server = await RunningServer.StartAsync(Options);
-        await CreateAsync("old");
-        Assert.Equal(11, await FormatAsync(server.Url));
-        await RunAsync(server.Url, "store raise-format");
-        await CreateAsync("new");
-        await RunAsync(server.Url, "ledger create old");
-        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
-        await RunAsync(server.Url, $"restore {_scratch["backup"]} --data {_scratch["restored"]} --ledger new");
-        await using var restored = await RunningServer.StartCopyAsync(_scratch["restored"]);
-
-        Assert.Matches(@"^0\.\d+$", await IdAsync(server.Url, "old"));
-        Assert.Matches(@"^0\.\d+\.[0-9a-f]{8}$", await IdAsync(server.Url, "new"));
-        Assert.Equal(await IdAsync(server.Url, "new"), await IdAsync(restored.Url, "new"));
-
-        async Task CreateAsync(string ledger)
-        {
-            await RunAsync(server.Url, "ledger create " + ledger);
-            Assert.Equal(ExitCode.Ok, (await CliRun.Of($"{OpenHolder} --ledger {ledger} --server {server.Url}")).Code);
-        }
-
-        static async Task<string?> IdAsync(string url, string ledger)
-        {
-            using var http = new HttpClient();
-            using var page = JsonDocument.Parse(await http.GetStringAsync($"{url}/v1/ledgers/{ledger}/events?wait=0"));
-            return page.RootElement.GetProperty("events")[0].GetProperty("id").GetString();
-        }
     }
 
     [Theory]
     [InlineData(null, StoreFormats.Newest)]
     [InlineData(12, 12)]
-    [InlineData(11, 11)]
     public async Task A_new_replica_and_a_restored_store_get_the_newest_format_that_their_limit_allows(int? limit, int format)
     {
-        await using var source = await RunningServer.StartAsync(Options with { MaxFormat = 11 });
+        await using var source = await RunningServer.StartAsync(Options with { MaxFormat = 12 });
         await OpenBankAsync(source.Url, shards: 1, _scratch["trust"]);
         var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
         await using var replica = await RunningServer.StartAsync(copy with { MaxFormat = limit });
@@ -83,42 +47,10 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]}";
 
-        await AssertRefusedAsync(restore + " --max-format 10", "at least 11");
+        await AssertRefusedAsync(restore + " --max-format 11", "at least 12");
         await RunAsync(source.Url, limit is null ? restore : $"{restore} --max-format {limit}");
 
         Assert.Equal((format, format), (await FormatAsync(replica.Url), SqliteStoreDirectory.ReadFormat(_scratch["restored"])));
-    }
-
-    [Fact]
-    public async Task A_replica_stops_before_a_block_above_its_limit_and_a_restore_refuses_it()
-    {
-        await using var receiver = await WebhookReceiver.StartAsync();
-        await using (var before = await RunningServer.StartAsync(Options with { MaxFormat = 11 }))
-        {
-            await OpenBankAsync(before.Url, shards: 1, _scratch["trust"]);
-        }
-
-        await using var source = await RunningServer.StartAsync(Options with { AllowsPrivateWebhooks = true });
-        var copy = Options with { Data = _scratch["copy"], Follows = [new(new Uri(source.Url))], Trust = _scratch["trust"] };
-        await using (var limited = await RunningServer.StartAsync(copy with { MaxFormat = 11 }))
-        {
-            await CaughtUpAsync(limited.Url, source.Url);
-            await RunAsync(source.Url, $"webhook create shop --url {receiver.Url}");
-
-            await Eventually.ReadAsync(
-                () => TryAsync(limited.Url, "status --json"), run => run.Out.Contains("--max-format 11", StringComparison.Ordinal));
-            await RunAsync(limited.Url, "account show a0");
-            Assert.Equal(11, await FormatAsync(limited.Url));
-        }
-
-        await using var unlimited = await RunningServer.StartAsync(copy);
-        await CaughtUpAsync(unlimited.Url, source.Url);
-        Assert.Equal(12, await FormatAsync(unlimited.Url));
-
-        await RunAsync(source.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
-        var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]} --max-format 11";
-        await AssertRefusedAsync(restore, "needs store format 12", ExitCode.Refused);
-        Assert.False(Directory.Exists(_scratch["restored"]));
     }
 
     [Fact]
@@ -178,7 +110,7 @@ public sealed class MaxFormatTests : IDisposable
     [Fact]
     public async Task A_second_chargeback_is_advised_and_accepted_under_the_lowest_limit()
     {
-        await using var server = await RunningServer.StartAsync(Options with { MaxFormat = 11 });
+        await using var server = await RunningServer.StartAsync(Options with { MaxFormat = 12 });
         await OpenBankAsync(server.Url, shards: 1, _scratch["trust"]);
         foreach (var line in new[] { OpenHolder, Grant, "transaction reverse grant --id dispute", "transaction reverse dispute --id won" })
         {
@@ -189,7 +121,7 @@ public sealed class MaxFormatTests : IDisposable
         var advised = await TryAsync(server.Url, "transaction reverse won --id second");
 
         Assert.Contains("'won'", refused.Error, StringComparison.Ordinal);
-        Assert.Equal((ExitCode.Ok, 11), (advised.Code, await FormatAsync(server.Url)));
+        Assert.Equal((ExitCode.Ok, 12), (advised.Code, await FormatAsync(server.Url)));
     }
 
     private static async Task<int> FormatAsync(string url) =>

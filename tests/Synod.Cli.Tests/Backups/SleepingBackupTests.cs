@@ -72,10 +72,10 @@ public sealed class SleepingBackupTests : IDisposable
 
     [Theory]
     [InlineData("", StoreFormats.Newest)]
-    [InlineData(" --max-format 11", 11)]
+    [InlineData(" --max-format 12", 12)]
     public async Task A_restore_writes_heads_and_timers_in_the_newest_format_that_its_limit_allows(string limit, int format)
     {
-        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 0.01 --id hold --pending 7d", 11);
+        await using var server = await StartAsync("transfer --debit cash --credit customers:42 --amount 0.01 --id hold --pending 7d", 12);
         await RunAsync(server, BackUp);
 
         await RunAsync(server, $"restore {_files["backup"]} --data {_files["copy"]}{limit}");

@@ -86,7 +86,7 @@ public class PostgresSetupTests
     [InlineData("serve --store-failover lossless", "needs a --store on PostgreSQL")]
     [InlineData("store schema --schema A", "A schema has")]
     [InlineData("store confirm --nothing-lost --store UseDevelopmentStorage=true", "postgres://")]
-    [InlineData("restore backup --store URL --max-format 10", "at least 11")]
+    [InlineData("restore backup --store URL --max-format 11", "at least 12")]
     [InlineData("audit URL", "as --store")]
     [InlineData("store confirm URL", "--store")]
     [InlineData("audit --store URL --stroe URL", "--help")]

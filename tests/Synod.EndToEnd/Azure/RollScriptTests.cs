@@ -146,14 +146,14 @@ public sealed class RollScriptTests
         await apps.AssertFailsAsync("The settings of silo-2 cannot be read", "", "new");
 
         apps.Fails = _ => false;
-        apps.Deployments["silo-0"]["maxFormat"] = "11";
-        await apps.AssertFailsAsync("SYNOD_MAX_FORMAT is not set here, and the silos differ: silo-1 has '', and another '11'.", "", "new");
+        apps.Deployments["silo-0"]["maxFormat"] = "12";
+        await apps.AssertFailsAsync("SYNOD_MAX_FORMAT is not set here, and the silos differ: silo-1 has '', and another '12'.", "", "new");
 
         // An older template lacks the parameter.
         apps.Deployments["silo-1"].Remove("maxFormat");
         apps.Deployments["silo-2"].Remove("maxFormat");
         await apps.RollAsync("new", "--rebuild", "2");
-        Assert.Equal("11", apps.Deployments["silo-2"]["maxFormat"]);
+        Assert.Equal("12", apps.Deployments["silo-2"]["maxFormat"]);
     }
 
     [FactIf(Has.Linux)]
@@ -343,10 +343,10 @@ public sealed class RollScriptTests
     public async Task The_store_is_upgraded_after_all_checks_and_while_no_silo_runs()
     {
         await using var apps = new Apps { StoreAllows = _ => false };
-        (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_MAX_FORMAT"]) = ("2", "11");
+        (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_MAX_FORMAT"]) = ("2", "12");
         await apps.RollAsync("old");
-        apps.Settings["SYNOD_MAX_FORMAT"] = "10";
-        await apps.AssertFailsAsync("SYNOD_MAX_FORMAT is at least 11", "", "new");
+        apps.Settings["SYNOD_MAX_FORMAT"] = "11";
+        await apps.AssertFailsAsync("SYNOD_MAX_FORMAT is at least 12", "", "new");
         (apps.Settings["SYNOD_SILO_COUNT"], apps.Settings["SYNOD_MAX_FORMAT"]) = ("1", "");
         await apps.AssertFailsAsync("would keep running", "", "old", "--upgrade-store");
         apps.Settings["SYNOD_SILO_COUNT"] = "2";

@@ -200,12 +200,12 @@ public sealed class ChartTests : IDisposable
     [FactIf(Has.Kubernetes)]
     public async Task The_machines_and_their_restore_get_a_limit_of_the_format_only_if_one_is_set()
     {
-        var limited = await Chart.RenderAsync("--set", "maxFormat=11,backup.claim=b,restore.folder=old");
+        var limited = await Chart.RenderAsync("--set", "maxFormat=12,backup.claim=b,restore.folder=old");
         var unlimited = await Chart.RenderAsync("--set", "maxFormat=0,backup.claim=b,restore.folder=old");
 
         foreach (var containers in new[] { "template.spec.containers", "template.spec.initContainers" })
         {
-            Assert.Matches("--max-format\\W+11", limited.Machines.Text(containers));
+            Assert.Matches("--max-format\\W+12", limited.Machines.Text(containers));
             Assert.DoesNotContain("--max-format", unlimited.Machines.Text(containers), StringComparison.Ordinal);
         }
     }
@@ -271,7 +271,7 @@ public sealed class ChartTests : IDisposable
     [InlineData("synod --set backup.bucket=azure://books,backup.s3Endpoint=https://s3.example", "begins with s3://")]
     [InlineData("synod --set backup.none=true,postgres.secret=postgres://db/books", "Put the URL into that secret")]
     [InlineData("synod --set postgres.secret=db,restore.folder=old,backup.claim=b", "synod restore --store")]
-    [InlineData("synod --set maxFormat=10", "11")]
+    [InlineData("synod --set maxFormat=11", "12")]
     [InlineData("synod --set backup.none=true,tlsSecret=tls,prometheus.secret=metrics", "prometheus.tlsConfig.serverName")]
     [InlineData("my.books --set backup.none=true", "The release's name")]
     public async Task Values_that_cannot_be_meant_are_refused(string arguments, string named)

@@ -7,7 +7,6 @@ using Orleans.Storage;
 using Orleans.TestingHost;
 using Synod.Engine.Ports;
 using Synod.Orleans;
-using Synod.Runtime;
 using Synod.Storage.AzureTables;
 using static Synod.Silo.Tests.GrainBackend;
 
@@ -28,7 +27,6 @@ public sealed class GrainStorageTests : IAsyncLifetime
     private GrainBackend _server = null!;
     private IGrainStateStore _place = null!;
     private IGrainStorage _storage = null!;
-    private bool _isAtFormat11;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -131,18 +129,15 @@ public sealed class GrainStorageTests : IAsyncLifetime
     }
 
     [FactIf(Has.Azurite)]
-    public async Task At_format_11_a_collision_fails_the_write_and_Orleans_provider_reads_every_row()
+    public async Task Orleans_provider_reads_a_plain_row_whatever_a_colliding_key_has_written()
     {
         await StartAsync(Tables);
-        _isAtFormat11 = true;
         await WriteAsync(Wallet("north/ada"), new([]), "first");
 
         var other = await ReadAsync(Wallet("north_ada"));
         Assert.Empty(other.State!);
-        var refusal = await Assert.ThrowsAsync<OrleansException>(() => WriteAsync(Wallet("north_ada"), other, "second"));
+        await WriteAsync(Wallet("north_ada"), other, "second");
 
-        Assert.Contains("wallet/north_ada cannot be saved", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("--max-format 11", refusal.Message, StringComparison.Ordinal);
         _storage = await StartOrleansProviderAsync();
         Assert.Equal(["first"], (await ReadAsync(Wallet("north/ada"))).State);
     }
@@ -165,7 +160,6 @@ public sealed class GrainStorageTests : IAsyncLifetime
     public async Task On_Postgres_every_key_that_fits_the_columns_stays_in_them()
     {
         await StartAsync(Postgres);
-        _isAtFormat11 = true;
         var compressible = Wallet(new string('a', 5_000));
         await _server.SqlAsync(
             "insert into synod_grains.grain_state values ('shop', 'wallet', repeat('a', 5000), 'notes', 'e', '[\"old\"]')");
@@ -174,7 +168,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
         await WriteAsync(Wallet(new string('b', 5_000)), new([]), "new");
 
         Assert.Equal(["old", "new"], (await ReadAsync(compressible)).State);
-        await Assert.ThrowsAsync<OrleansException>(() => WriteAsync(Wallet("a\0"), new([]), "needs a hashed row"));
+        Assert.Equal("2", await _server.SqlAsync("select count(*) from synod_grains.grain_state where grain_type = 'wallet'"));
     }
 
     [TheoryIf(Both)]
@@ -235,7 +229,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
     public async Task On_tables_a_backup_reads_watches_and_then_positions_before_other_state()
     {
         await StartAsync(Tables);
-        var rows = _place.OpenRows(Service, () => Task.CompletedTask);
+        var rows = _place.OpenRows(Service);
         string[] names = ["inbox", "synodposition", "synodwatch"];
         foreach (var (name, key) in names.SelectMany(name => new[] { (name, $"{name}/"), (name, $"{name}_") }))
         {
@@ -433,8 +427,7 @@ public sealed class GrainStorageTests : IAsyncLifetime
     private RowGrainStorage OpenStorage(string serviceId)
     {
         var silo = BuildSilo(serviceId);
-        var rows = _place.OpenRows(
-            serviceId, () => _isAtFormat11 ? throw new UpgradeIncompleteException(12, ["silo-1"], 11) : Task.CompletedTask);
+        var rows = _place.OpenRows(serviceId);
         return new(rows, silo.GetRequiredService<IGrainStorageSerializer>(), silo.GetRequiredService<IActivatorProvider>());
     }
 

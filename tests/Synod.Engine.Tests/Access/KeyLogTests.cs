@@ -9,7 +9,6 @@ namespace Synod.Engine.Tests;
 public sealed class KeyLogTests
 {
     private static readonly Permission[] May = [new(Right.Read, null, null)];
-    private static readonly Func<StoreFeature, ValueTask> Passes = _ => default;
 
     [Fact]
     public async Task The_keys_move_only_when_one_does_not_fit_and_they_may()
@@ -35,7 +34,7 @@ public sealed class KeyLogTests
     {
         var rig = new Rig();
         var (maker, end) = (await rig.OpenAsync(), Timestamp.From(Simulated.Time.GetUtcNow().AddSeconds(30)));
-        var (key, secret) = await maker.CreateAsync("ann", May, null, end, Passes, default);
+        var (key, secret) = await maker.CreateAsync("ann", May, null, end, default);
         var other = await rig.OpenAsync();
         using var stop = new CancellationTokenSource();
         var (watch, refreshing) = (other.Watch(key), other.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token));
@@ -62,35 +61,12 @@ public sealed class KeyLogTests
         var (now, end) = (Timestamp.From(Simulated.Time.GetUtcNow()), Timestamp.From(Simulated.Time.GetUtcNow().AddDays(1)));
         await access.CreateAsync("taken", May, hasMoved ? 5 : null, default);
 
-        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("a", May, null, now, Passes, default));
-        await Assert.ThrowsAsync<KeyRefusedException>(() => beside.CreateAsync("a", May, null, end, Passes, default));
-        await access.CreateAsync("a", May, null, end, Passes, default);
-        await beside.CreateAsync("b", May, null, end, Passes, default);
+        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("a", May, null, now, default));
+        await Assert.ThrowsAsync<KeyRefusedException>(() => beside.CreateAsync("a", May, null, end, default));
+        await access.CreateAsync("a", May, null, end, default);
+        await beside.CreateAsync("b", May, null, end, default);
 
         Assert.Equal([end, end, null], beside.Keys!.Keys.Select(key => key.ExpiresAt));
-    }
-
-    [Theory]
-    [InlineData(Right.Call)]
-    [InlineData(Right.Follow)]
-    public async Task A_key_with_a_permission_of_format_12_is_stored_only_in_that_format(Right right)
-    {
-        var access = await new Rig().OpenAsync();
-        Permission[] may = [new(right, null, null)];
-        Func<StoreFeature, ValueTask> refuses = feature => throw new UpgradeIncompleteException(feature.Format, ["old"]);
-        var (taken, _) = await access.CreateAsync("taken", May, null, null, refuses, default);
-        KeyRecord[] imported = [KeyRecord.Of(taken with { Name = "b", Author = new(7), Hash = new('b', 64), May = new(may) })];
-
-        await Assert.ThrowsAsync<KeyRefusedException>(() => access.CreateAsync("taken", may, null, null, refuses, default));
-        var refusal = await Assert.ThrowsAsync<UpgradeIncompleteException>(
-            () => access.CreateAsync("a", may, null, null, refuses, default));
-        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => access.MergeAsync(imported, refuses, default));
-        Assert.Contains("format 12", refusal.Message, StringComparison.Ordinal);
-        Assert.Single(access.Keys!.Keys);
-
-        await access.CreateAsync("a", may, null, null, Passes, default);
-        await access.MergeAsync(imported, Passes, default);
-        Assert.Equal(["a", "b", "taken"], access.Keys.Keys.Select(key => key.Name));
     }
 
     [Theory]
@@ -399,7 +375,7 @@ public sealed class KeyLogTests
 
         foreach (var name in order.Split(' ').Concat(order.Split(' ')))
         {
-            await access.MergeAsync(backups[name], Passes, default);
+            await access.MergeAsync(backups[name], default);
         }
 
         var keys = (await rig.OpenAsync()).Keys!;
@@ -414,12 +390,12 @@ public sealed class KeyLogTests
         var rig = new Rig();
         var (access, ann, works) = (await rig.OpenAsync(), Created("ann", "gone", 1), rig.Votes[2].BeforeWrite);
         KeyRecord[] erased = [ann.Erased(), Next(ann.Erased()), Next(Next(ann.Erased()))];
-        await access.MergeAsync([ann], Passes, default);
+        await access.MergeAsync([ann], default);
         rig.Votes[2].BeforeWrite = (_, _, _) => throw new StoreException("Away.");
-        await access.MergeAsync(erased, Passes, default);
+        await access.MergeAsync(erased, default);
         rig.Votes[2].BeforeWrite = works;
 
-        await access.MergeAsync(erased, Passes, default);
+        await access.MergeAsync(erased, default);
 
         Assert.DoesNotContain(await rig.VotesAsync(3), text => text.Contains("\"ann\"", StringComparison.Ordinal));
     }
@@ -438,7 +414,7 @@ public sealed class KeyLogTests
             : how == "and replaced by this one" ? [Next(original), Created("first", "same", 2)]
             : [original, Next(original)];
 
-        var import = await access.MergeAsync(backup, Passes, default);
+        var import = await access.MergeAsync(backup, default);
 
         Assert.Equal(isRevoked ? ["first"] : [], import.Revoked);
         Assert.Equal((isRevoked, original.Author), (access.Keys!.Find("same") is null, Assert.Single(import.Added)));

@@ -5,26 +5,27 @@ namespace Synod.Engine.Tests;
 /// <summary>A store raises its format number before it gets an entry that older programs cannot read.</summary>
 public class StoreFormatTests
 {
+    // Only a rule of format 8 is gated so far, so this store opens with a format that no open store has. It shows format 8 later, as after
+    // another process's interrupted raise. So the gate lets the command pass, and the block must finish the raise.
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
     public async Task The_format_is_raised_once_and_the_first_new_entry_waits_for_that(int failures)
     {
         await using var machine = new Machine();
-        var format = new Marker { Failures = failures };
+        var format = new Marker { Failures = failures, FormatAtOpening = 7, Shown = 8 };
         machine.Format = format;
         var server = await machine.StartWithBankAsync();
-        await server.SubmitAsync(Machine.Bank, [Machine.Pay("plain", "world", "a", 1)], default);
+        await server.SubmitOneAsync(Machine.Pay("debt", "a", "world", 90) with { PastOverdraft = true });
         Assert.Empty(format.Raised);
 
         var shard = server.Shards.Single(one => one.Key == Machine.BankShard);
-        foreach (var name in new[] { "webhooks/first", "webhooks/second" })
+        foreach (var id in new[] { "first", "second" })
         {
-            var results = await shard.SubmitAsync([new ChangeSetting(name, """{"encryptedUrl":""}""", null)], default);
-            Assert.IsType<CommandResult.Done>(Assert.Single(results));
+            Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Sale(id)], default)));
         }
 
-        Assert.Equal((0, 12), (format.Failures, Assert.Single(format.Raised)));
+        Assert.Equal((0, 8), (format.Failures, Assert.Single(format.Raised)));
     }
 
     [Fact]
@@ -41,6 +42,13 @@ public class StoreFormatTests
         Task RequireAsync() => gate.RequireAsync(FormatGate.OnRequest, default).AsTask();
     }
 
+    /// <summary>Gives 20 to the account "a" and takes 5, which needs format 8 while that account stays in debt.</summary>
+    internal static SubmitTransaction Sale(string id)
+    {
+        var income = Machine.Pay(id, "world", "a", 20);
+        return income with { Transfers = [.. income.Transfers, .. Machine.Pay(id, "a", "b", 5).Transfers] };
+    }
+
     private sealed class LatePeer(Marker format) : IFormatPeers
     {
         public ValueTask<IReadOnlyList<FormatPeer>> ListAsync(CancellationToken cancellationToken) =>
@@ -53,7 +61,12 @@ public class StoreFormatTests
 
         public int Failures { get; set; }
 
-        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(Raised.Append(StoreFormats.OldestWritten).Max());
+        public int FormatAtOpening { get; init; } = StoreFormats.OldestWritten;
+
+        /// <summary>The format that a read finds before any raise.</summary>
+        public int Shown { get; init; } = StoreFormats.OldestWritten;
+
+        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(Raised.Append(Shown).Max());
 
         public ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
         {

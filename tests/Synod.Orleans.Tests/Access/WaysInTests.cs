@@ -109,7 +109,7 @@ public sealed class WaysInTests : IDisposable
 
         Storage.Sqlite.SqliteStoreDirectory.Promote(_scratch.Data, Proofs.Timeline.First);
 
-        // These keys leave the store's format as it is, and so are stored as the last release stored them.
+        // These keys need no key log, and so are stored as version 1.10 stored them.
         await CreateKeysAsync();
 
         await AssertLockedAsync(_scratch.Data);

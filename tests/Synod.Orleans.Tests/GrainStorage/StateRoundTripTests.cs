@@ -175,14 +175,14 @@ public sealed class StateRoundTripTests : IAsyncLifetime
     {
         _place = IGrainStateStore.Of(connection);
         await _place.CreateTablesAsync(default);
-        _rows = _place.OpenRows(Service, () => Task.CompletedTask);
+        _rows = _place.OpenRows(Service);
         Build(addStorage ?? (silo => _place.AddTo(silo)));
     }
 
     private void Build(Action<ISiloBuilder> addStorage) => _silo = new HostBuilder().UseOrleans(silo =>
     {
         silo.UseLocalhostClustering().Configure<ClusterOptions>(cluster => cluster.ServiceId = Service);
-        AliasBinder.AddTo(silo.Services.AddSynodSerialization(), writesAliases: true);
+        AliasBinder.AddTo(silo.Services.AddSynodSerialization());
         addStorage(silo);
     }).Build();
 }

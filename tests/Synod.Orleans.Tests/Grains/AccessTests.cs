@@ -35,7 +35,7 @@ public class AccessTests
         }
 
         var expired = new KeyRecord(KeyStep.Created, new AuthorId(9), "old") { Hash = AccessKey.HashOf("old"), At = new(1) };
-        await access.MergeAsync([expired with { May = access.Keys!.Keys[0].May, ExpiresAt = new(2) }], _ => default, default);
+        await access.MergeAsync([expired with { May = access.Keys!.Keys[0].May, ExpiresAt = new(2) }], default);
         Send("old");
         var refused = await Assert.ThrowsAsync<UnauthorizedAccessException>(() => ledger.FindAsync(default));
         Assert.Contains("'old' expired at 1970", refused.Message, StringComparison.Ordinal);
@@ -98,7 +98,7 @@ public class AccessTests
         var freeze = new ChangeAccount(AccountId.Parse("a"), null) { Status = AccountStatus.Frozen };
 
         Permission[] may = [new(Right.Manage, null, null)];
-        Send((await elsewhere.CreateAsync("staff", may, rate: null, expiresAt: null, _ => default, default)).Secret);
+        Send((await elsewhere.CreateAsync("staff", may, rate: null, expiresAt: null, default)).Secret);
 
         Assert.IsType<CommandResult.Done>(Assert.Single(await cluster.Ledger.SubmitAsync([freeze], default)));
         foreach (var command in new Command[] { LedgerCluster.Pay("t", "world", "b", 5), freeze with { Overdraft = Overdraft.Unlimited } })

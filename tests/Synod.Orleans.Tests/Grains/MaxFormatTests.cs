@@ -16,7 +16,7 @@ public class MaxFormatTests
         var (builder, started) = (SharedFormat.NewCluster(), 0);
         builder.ConfigureSilo((_, silo) =>
         {
-            var limit = Interlocked.Increment(ref started) == 1 ? 11 : 12;
+            var limit = Interlocked.Increment(ref started) == 1 ? 12 : 13;
             silo.AddSynodLedger(options => options.MaxFormat = limit);
         });
         await using var cluster = builder.Build();
@@ -28,15 +28,15 @@ public class MaxFormatTests
         foreach (var ledgers in new[] { LedgersOf(limited), LedgersOf(other) })
         {
             var refusal = await Assert.ThrowsAsync<UpgradeIncompleteException>(() => RequireAsync(ledgers));
-            Assert.Equal((11, $"silo {limited.SiloAddress.Endpoint}"), (refusal.MaxFormat, Assert.Single(refusal.Processes)));
+            Assert.Equal((12, $"silo {limited.SiloAddress.Endpoint}"), (refusal.MaxFormat, Assert.Single(refusal.Processes)));
         }
 
         await Bank.SubmitAsync(cluster.Client, Bank.Pay("payment"));
-        Assert.Equal(11, (await LedgersOf(other).StatusAsync(default)).Format);
+        Assert.Equal(12, (await LedgersOf(other).StatusAsync(default)).Format);
 
         await cluster.StopSiloAsync(limited);
         await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => RequireAsync(LedgersOf(other))) is null);
-        Assert.Equal(12, (await LedgersOf(other).StatusAsync(default)).Format);
+        Assert.Equal(13, (await LedgersOf(other).StatusAsync(default)).Format);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public class MaxFormatTests
         var (builder, started) = (SharedFormat.NewCluster(), 0);
         builder.ConfigureSilo((_, silo) =>
         {
-            int? limit = Interlocked.Increment(ref started) == 1 ? null : 11;
+            int? limit = Interlocked.Increment(ref started) == 1 ? null : 12;
             silo.AddSynodLedger(options => options.MaxFormat = limit);
         });
         await using var cluster = builder.Build();
@@ -55,11 +55,11 @@ public class MaxFormatTests
 
         var limited = await cluster.StartAdditionalSiloAsync();
 
-        Assert.Contains(LedgersOf(limited).Warnings, warning => warning.Contains("already has format 12", StringComparison.Ordinal));
+        Assert.Contains(LedgersOf(limited).Warnings, warning => warning.Contains("already has format 13", StringComparison.Ordinal));
         await RequireAsync(LedgersOf(limited));
     }
 
-    private static Task RequireAsync(ILedgerService ledgers) => ledgers.RequireFormatAsync(12, "a test", default).AsTask();
+    private static Task RequireAsync(ILedgerService ledgers) => ledgers.RequireFormatAsync(13, "a test", default).AsTask();
 
     private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
 }

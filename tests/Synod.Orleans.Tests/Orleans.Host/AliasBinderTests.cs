@@ -15,7 +15,7 @@ public sealed class AliasBinderTests
     [InlineData(true)]
     public void State_names_no_class_that_has_an_alias(bool allowsAllTypes)
     {
-        using var silo = BuildSilo(writesAliases: true, allowsAllTypes);
+        using var silo = BuildSilo(hasAliases: true, allowsAllTypes);
 
         var json = Write(silo);
 
@@ -26,26 +26,17 @@ public sealed class AliasBinderTests
     [Fact]
     public void Orleans_binder_reads_aliases_so_they_need_no_store_format()
     {
-        using var silo = BuildSilo(writesAliases: true);
-        using var plain = BuildSilo(writesAliases: null);
+        using var silo = BuildSilo(hasAliases: true);
+        using var plain = BuildSilo(hasAliases: false);
 
         Assert.Equivalent(Basket, Read(plain, Write(silo)));
     }
 
     [Fact]
-    public void Without_aliases_state_has_the_form_of_Orleans_binder()
-    {
-        using var silo = BuildSilo(writesAliases: false);
-        using var plain = BuildSilo(writesAliases: null);
-
-        Assert.Equal(Write(plain), Write(silo));
-    }
-
-    [Fact]
     public void A_former_name_is_found_among_the_aliases_in_full_or_without_its_namespace()
     {
-        using var plain = BuildSilo(writesAliases: null);
-        using var silo = BuildSilo(writesAliases: true);
+        using var plain = BuildSilo(hasAliases: false);
+        using var silo = BuildSilo(hasAliases: true);
         var json = Write(plain).Replace(typeof(AliasedBasket).FullName!, "Former.Basket", StringComparison.Ordinal)
             .Replace(typeof(AliasedItem).FullName!, "Former.BasketItem", StringComparison.Ordinal)
             .Replace(typeof(AliasedItem).Assembly.GetName().Name!, "Former.Silo", StringComparison.Ordinal);
@@ -59,18 +50,18 @@ public sealed class AliasBinderTests
     [Fact]
     public void A_type_that_Orleans_does_not_allow_stays_refused()
     {
-        using var silo = BuildSilo(writesAliases: true);
+        using var silo = BuildSilo(hasAliases: true);
 
         Assert.Throws<JsonSerializationException>(() => silo.Services.GetRequiredService<IGrainStorageSerializer>()
             .Deserialize<object>(new BinaryData("""{"$type":"System.IO.MemoryStream, System.Private.CoreLib"}""")));
     }
 
-    private static IHost BuildSilo(bool? writesAliases, bool allowsAllTypes = false) => new HostBuilder().UseOrleans(silo =>
+    private static IHost BuildSilo(bool hasAliases, bool allowsAllTypes = false) => new HostBuilder().UseOrleans(silo =>
     {
         silo.UseLocalhostClustering().Configure<OrleansJsonSerializerOptions>(json => json.AllowAllTypes = allowsAllTypes);
-        if (writesAliases is { } writes)
+        if (hasAliases)
         {
-            AliasBinder.AddTo(silo.Services, writes);
+            AliasBinder.AddTo(silo.Services);
         }
     }).Build();
 

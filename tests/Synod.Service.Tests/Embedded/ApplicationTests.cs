@@ -58,7 +58,7 @@ public sealed class ApplicationTests : IDisposable
     [Fact]
     public async Task MaxFormat_gives_a_new_store_its_format_and_refuses_a_raise_by_name()
     {
-        var options = new SynodLedgerOptions { Data = _data, MaxFormat = 11 };
+        var options = new SynodLedgerOptions { Data = _data, MaxFormat = 12 };
         await using var services = new ServiceCollection().AddSynodLedger(options).BuildServiceProvider();
         var client = services.GetRequiredService<ISynodClient>();
         await client.CreateLedgerAsync(Shop);
@@ -66,8 +66,8 @@ public sealed class ApplicationTests : IDisposable
         var raise = await Assert.ThrowsAsync<SynodProblemException>(() => client.RaiseFormatAsync());
 
         Assert.Equal((409, "upgrade-incomplete"), (raise.Status, raise.Problem.Code));
-        Assert.Contains("--max-format 11 (MaxFormat", raise.Message, StringComparison.Ordinal);
-        Assert.Equal(11, (await services.GetRequiredService<Engine.Hosts.ILedgerService>().StatusAsync(default)).Format);
+        Assert.Contains("--max-format 12 (MaxFormat", raise.Message, StringComparison.Ordinal);
+        Assert.Equal(12, (await services.GetRequiredService<Engine.Hosts.ILedgerService>().StatusAsync(default)).Format);
     }
 
     [Fact]

@@ -53,7 +53,7 @@ public sealed class OptionsTests : IDisposable
     [InlineData("\"WarnAt\": {\"DiskFreePercent\": 101}", "Synod:WarnAt:DiskFreePercent must be from 0 to 100, not 101.")]
     [InlineData("\"SleepAfter\": \"00:00:00\"", "Synod:SleepAfter must be above 0")]
     [InlineData("\"StateLimitMib\": -1", "Synod:StateLimitMib must be at least 0")]
-    [InlineData("\"MaxFormat\": 10", "Synod:MaxFormat must be at least 11")]
+    [InlineData("\"MaxFormat\": 11", "Synod:MaxFormat must be at least 12")]
     [InlineData("\"Client\": {\"TrustedKeys\": [\"none\"]}", "Synod:Client:TrustedKeys:0")]
     [InlineData("\"Date\": \"/var/ledger\"", "'Date'")]
     public async Task A_wrong_value_ends_the_start_by_its_name_before_a_file_is_made(string values, string expected)

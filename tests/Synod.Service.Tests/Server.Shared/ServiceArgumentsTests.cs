@@ -38,11 +38,11 @@ public class ServiceArgumentsTests
     [Fact]
     public void The_options_of_the_ledgers_take_the_ends_of_their_ranges()
     {
-        var (arguments, parsed) = Parse("--deletion-grace 0s --sleep-after 1s --max-format 11 --state-limit-mib 0", null);
+        var (arguments, parsed) = Parse("--deletion-grace 0s --sleep-after 1s --max-format 12 --state-limit-mib 0", null);
 
         Assert.Empty(parsed.Errors);
         Assert.Equal(
-            new Options { DeletionGrace = TimeSpan.Zero, SleepAfter = TimeSpan.FromSeconds(1), MaxFormat = 11, StateLimitMib = 0 },
+            new Options { DeletionGrace = TimeSpan.Zero, SleepAfter = TimeSpan.FromSeconds(1), MaxFormat = 12, StateLimitMib = 0 },
             arguments.Read(parsed, new Options()));
     }
 
@@ -53,7 +53,7 @@ public class ServiceArgumentsTests
     [InlineData("--warn-backup-age", "0h")]
     [InlineData("--deletion-grace", "-1s")]
     [InlineData("--deletion-grace", "3651d")]
-    [InlineData("--max-format", "10")]
+    [InlineData("--max-format", "11")]
     [InlineData("--max-format", "1.5")]
     [InlineData("--sleep-after", "0s")]
     [InlineData("--state-limit-mib", "-1")]
@@ -64,7 +64,10 @@ public class ServiceArgumentsTests
     [Theory]
     [InlineData("SYNOD_WARN_DISK_FREE", "-1", "SYNOD_WARN_DISK_FREE must be a percentage from 0 to 100, not '-1'.")]
     [InlineData("SYNOD_RATE_LIMIT", "many", "SYNOD_RATE_LIMIT must be a whole number, not 'many'.")]
-    [InlineData("SYNOD_MAX_FORMAT", "4", "SYNOD_MAX_FORMAT must be at least 11, not '4'. Leave it out for no limit.")]
+    [InlineData(
+        "SYNOD_MAX_FORMAT", "11",
+        "SYNOD_MAX_FORMAT must be at least 12, not '11'. Leave it out for no limit. "
+        + "With 12, you can roll back to version 2.0, but to no earlier one.")]
     [InlineData("SYNOD_LOG", "xml", "SYNOD_LOG must be text or json, not 'xml'.")]
     public void A_variable_that_cannot_be_meant_is_named(string name, string value, string error) =>
         Assert.Equal(error, Assert.Single(Parse("", new() { [name] = value }).Parsed.Errors).Message);

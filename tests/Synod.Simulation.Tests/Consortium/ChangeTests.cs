@@ -139,21 +139,6 @@ public sealed class ChangeTests : IDisposable
             ' ', (await all[0].SubmitAsync(commands)).Select(result => (result as CommandResult.Refused)?.Why.Code.ToString() ?? "done"));
     }
 
-    [SimulatedFact]
-    public async Task A_member_that_keeps_store_format_11_neither_asks_for_nor_joins_a_list_of_version_3()
-    {
-        await using var all = await Consortium.FoundAsync();
-        var next = Keys.ListOf([.. Enumerable.Range(0, 4).Select(all.Keys.LineOf)], version: 3);
-        await all[0].CrashAsync();
-        all[0].Options = all[0].Options with { MaxFormat = 11 };
-        await all[0].StartAsync();
-
-        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => ChangeAsync([all[0]], next));
-        await Assert.ThrowsAsync<UpgradeIncompleteException>(() => all[0].Ledgers.JoinAsync(new("acme", next), default).AsTask());
-
-        Assert.Null(all[0].View.Next);
-    }
-
     private static Task<ConsortiumView?[]> ChangeAsync(Node[] nodes, MemberList next, bool isAfterStop = false) =>
         Task.WhenAll(nodes.Select(node => node.AskAsync(new ChangeMembers(next.ToString(), isAfterStop))));
 

@@ -128,14 +128,12 @@ public sealed partial class OrderTests
     }
 
     [Fact]
-    public void A_list_of_version_3_needs_format_12_and_no_older_version_follows_it()
+    public void No_older_version_follows_a_list_of_version_3()
     {
         var third = Second(version: 3);
         Ask(third, 0, 1, 2);
-        var change = Change(third)!;
-        _state.Commit(change);
+        _state.Commit(Change(third)!);
 
-        Assert.Equal((12, 12), (change.StoreFormat, MemberBlocks.First(new ShardState(_state.Key), third).StoreFormat));
         Assert.Contains("'synod members 3'", _state.Signers.ProblemOf(Second(), isAfterStop: false));
         Assert.Null(_state.Signers.ProblemOf(Second("bolt", version: 3), isAfterStop: false));
     }

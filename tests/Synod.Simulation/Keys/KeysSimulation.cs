@@ -197,7 +197,7 @@ internal sealed class KeysSimulation
         {
             var name = Pick("creates", _creating.Count > 0 && _random.Chance(0.3) ? [_creating[^1].Name] : [$"key-{++_names}"]);
             _creating.Add((name, node.Process));
-            var (_, secret) = await node.Access.CreateAsync(name, May, _random.Chance(0.3) ? 1 : null, null, _ => default, default);
+            var (_, secret) = await node.Access.CreateAsync(name, May, _random.Chance(0.3) ? 1 : null, null, default);
             _checker.NoteCreated(name, secret);
         }
 

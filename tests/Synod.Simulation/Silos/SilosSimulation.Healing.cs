@@ -28,7 +28,7 @@ internal sealed partial class SilosSimulation
         Permission[] may = [new(Right.Read, null, null)];
         try
         {
-            _keyHash = (await silo.Access.CreateAsync(KeyName, may, rate: null, expiresAt: null, _ => default, default)).Key.Hash;
+            _keyHash = (await silo.Access.CreateAsync(KeyName, may, rate: null, expiresAt: null, default)).Key.Hash;
             return true;
         }
         catch (KeyRefusedException)

@@ -40,27 +40,30 @@ public sealed class NodeStoreTests
     [FactIf(Has.Linux)]
     public async Task The_lowest_limit_of_the_founders_gives_the_format_and_a_machine_that_joins_does_not_raise_it()
     {
-        await using var trio = new Trio { MaxFormats = { [2] = 11 } };
+        await using var trio = new Trio { MaxFormats = { [2] = 12 } };
         await trio.StartAsync(1, 2, 3);
         await trio.StartAsync(4);
 
-        Assert.Equal([11, 11, 11, 11], Enumerable.Range(1, 4).Select(number => trio[number].Description.Format));
+        Assert.Equal([12, 12, 12, 12], Enumerable.Range(1, 4).Select(number => trio[number].Description.Format));
     }
 
-    [FactIf(Has.Linux)]
-    public async Task The_machines_of_an_old_store_raise_it_to_format_11_at_their_start()
+    [TheoryIf(Has.Linux)]
+    [InlineData(3)]
+    [InlineData(11)]
+    public async Task The_machines_of_an_old_store_raise_it_to_format_12_at_their_start(int old)
     {
         await using var trio = new Trio();
         await trio.StartAsync(1, 2, 3);
         await trio.StopAsync(1, 2, 3);
         foreach (var file in Enumerable.Range(1, 3).Select(number => trio.PathOf($"{number}/synod.json")))
         {
-            File.WriteAllText(file, File.ReadAllText(file).Replace("\"format\": 13", "\"format\": 3", StringComparison.Ordinal));
+            File.WriteAllText(file, File.ReadAllText(file).Replace("\"format\": 13", $"\"format\": {old}", StringComparison.Ordinal));
         }
 
         await trio.StartAsync(1, 2);
 
-        Assert.All([1, 2], number => Assert.Equal((11, 3), (NodeDirectory.Describe(trio[number].Root)!.Format, trio[number].RaisedFrom)));
+        Assert.All(
+            [1, 2], number => Assert.Equal((12, old), (NodeDirectory.Describe(trio[number].Root)!.Format, trio[number].RaisedFrom)));
     }
 
     [FactIf(Has.Linux)]

@@ -158,7 +158,6 @@ public sealed class StoreCreationTests : StoreDirectoryTest
 
     [Theory]
     [InlineData(null, StoreFormats.Newest)]
-    [InlineData(11, 11)]
     [InlineData(12, 12)]
     [InlineData(99, StoreFormats.Newest)]
     public async Task A_new_store_has_the_newest_format_that_its_limit_allows_and_keeps_it(int? limit, int format)
@@ -170,46 +169,48 @@ public sealed class StoreCreationTests : StoreDirectoryTest
         Assert.Equal((format, null), (await again.Format.ReadAsync(default), again.Format.RaisedFrom));
     }
 
-    [Fact]
-    public async Task An_old_store_keeps_its_format_while_it_is_read_and_gets_11_when_it_is_opened_for_writing()
+    [Theory]
+    [InlineData(4)]
+    [InlineData(11)]
+    public async Task An_old_store_keeps_its_format_while_it_is_read_and_gets_12_when_it_is_opened_for_writing(int old)
     {
         await Open().DisposeAsync();
-        (StoreManifest.Read(In("synod.json"))! with { Format = 4 }).Write(In("synod.json"));
+        (StoreManifest.Read(In("synod.json"))! with { Format = old }).Write(In("synod.json"));
 
         await SqliteStoreReader.Open(Root).DisposeAsync();
-        Assert.Equal(4, SqliteStoreDirectory.ReadFormat(Root));
+        Assert.Equal(old, SqliteStoreDirectory.ReadFormat(Root));
 
         await using var store = OpenWithLimit(null);
-        Assert.Equal((11, 4), (SqliteStoreDirectory.ReadFormat(Root), store.Format.RaisedFrom));
+        Assert.Equal((12, old), (SqliteStoreDirectory.ReadFormat(Root), store.Format.RaisedFrom));
     }
 
     [Fact]
     public async Task The_format_is_only_ever_raised_and_the_store_opens_as_before()
     {
         string id;
-        await using (var store = OpenWithLimit(11))
+        await using (var store = OpenWithLimit(12))
         {
             id = store.StoreId;
+            await store.Format.RaiseAsync(13, default);
             await store.Format.RaiseAsync(12, default);
-            await store.Format.RaiseAsync(11, default);
         }
 
-        Assert.Contains("\"format\": 12", File.ReadAllText(In("synod.json")), StringComparison.Ordinal);
-        await using var again = OpenWithLimit(11);
+        Assert.Contains("\"format\": 13", File.ReadAllText(In("synod.json")), StringComparison.Ordinal);
+        await using var again = OpenWithLimit(12);
         Assert.Equal(id, again.StoreId);
         File.Delete(In("synod.json"));
-        await Assert.ThrowsAsync<StoreException>(() => again.Format.RaiseAsync(12, default).AsTask());
+        await Assert.ThrowsAsync<StoreException>(() => again.Format.RaiseAsync(13, default).AsTask());
     }
 
     [Fact]
     public async Task A_raised_format_reaches_the_copies_of_the_manifest()
     {
-        await using var store = OpenWithLimit(11);
+        await using var store = OpenWithLimit(12);
         await store.Sets.RequestChangeAsync([], [In("disk2"), In("disk3")], default);
 
-        await store.Format.RaiseAsync(12, default);
+        await store.Format.RaiseAsync(13, default);
 
-        Assert.Equal((12, 12), (await store.Format.ReadAsync(default), StoreManifest.Read(In("disk3/synod.json.copy"))!.Format));
+        Assert.Equal((13, 13), (await store.Format.ReadAsync(default), StoreManifest.Read(In("disk3/synod.json.copy"))!.Format));
     }
 
     [Fact]

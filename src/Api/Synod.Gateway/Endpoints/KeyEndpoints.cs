@@ -137,8 +137,7 @@ internal static partial class KeyEndpoints
 
         call.Errors.ThrowIfAny();
         RequireCallerOutlasts(call, named, end, "Give it an expiry up to that time, or create it with a key that lasts longer.");
-        var (key, secret) = await ChangeAsync(
-            call, access => access.CreateAsync(named, may, rate, end, GateOf(call), call.Http.RequestAborted));
+        var (key, secret) = await ChangeAsync(call, access => access.CreateAsync(named, may, rate, end, call.Http.RequestAborted));
         Log(call, $"created the key '{named}'");
         call.Http.Response.Headers.CacheControl = "no-store";
         return Answers.Json(ResponseMapper.Of(key, KeysOf(call)) with { Secret = secret }, 201);
@@ -211,7 +210,7 @@ internal static partial class KeyEndpoints
             }
         }
 
-        var import = await ChangeAsync(call, access => access.MergeAsync(records, GateOf(call), call.Http.RequestAborted));
+        var import = await ChangeAsync(call, access => access.MergeAsync(records, call.Http.RequestAborted));
         var (added, revoked) = import;
         Log(call, $"imported {added.Count} keys" + string.Concat(revoked.Select(name => $", and revoked the key '{name}'")));
         var isKnown = records.ExceptBy(added, record => record.Author).ToLookup(record => KeysOf(call).Knows(record.Author));
@@ -254,9 +253,6 @@ internal static partial class KeyEndpoints
             throw new ProblemException(new Problem(ProblemType.OutcomeUnknown, "The keys may or may not have changed. " + e.Message));
         }
     }
-
-    private static Func<StoreFeature, ValueTask> GateOf(GatewayCall call) =>
-        feature => call.Http.RequestServices.GetRequiredService<ILedgerService>().UseFeatureAsync(feature, call.Http.RequestAborted);
 
     private static void Log(GatewayCall call, string change) => LogChange(LoggerOf(call), call.Caller.Name, Authorship.Current, change);
 

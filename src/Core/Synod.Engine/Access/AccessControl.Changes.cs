@@ -32,7 +32,6 @@ public sealed partial class AccessControl
     /// <param name="may">Its permissions.</param>
     /// <param name="rate">Its <see cref="AccessKey.Rate"/>.</param>
     /// <param name="expiresAt">Its <see cref="AccessKey.ExpiresAt"/>.</param>
-    /// <param name="requireFormat">Raises the store's format for a permission that needs it, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The key with its secret, which is not stored.</returns>
     /// <exception cref="KeyRefusedException">
@@ -40,8 +39,7 @@ public sealed partial class AccessControl
     /// </exception>
     /// <exception cref="StoreException">The key may or may not have been created.</exception>
     public async Task<(AccessKey Key, string Secret)> CreateAsync(
-        string name, IReadOnlyList<Permission> may, int? rate, Timestamp? expiresAt, Func<StoreFeature, ValueTask> requireFormat,
-        CancellationToken cancellationToken)
+        string name, IReadOnlyList<Permission> may, int? rate, Timestamp? expiresAt, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(rate ?? 1, nameof(rate));
         var (key, secret) = AccessKey.Create(name, may, Entropy, time);
@@ -57,13 +55,6 @@ public sealed partial class AccessControl
         if (expiresAt is not null && !MayMoveKeys && !await HasExpiringKeyAsync(cancellationToken))
         {
             throw new KeyRefusedException("Create the first key that expires through the running service, without --data or --store.");
-        }
-
-        if (Permission.FindFeature(may) is { } feature)
-        {
-            // Check the name first, because a request that is refused must not raise the store's format.
-            Create(await ReadAsync(cancellationToken));
-            await requireFormat(feature);
         }
 
         while (await ChangeAsync(Create, cancellationToken) == ChangeOutcome.NeedsLog)
@@ -226,19 +217,12 @@ public sealed partial class AccessControl
     /// erased here too.
     /// </summary>
     /// <param name="records">All records of each key.</param>
-    /// <param name="requireFormat">Raises the store's format for a permission that needs it, or throws.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="KeyRefusedException">A key is too large, or the keys cannot move to the key log.</exception>
     /// <exception cref="StoreException">Some may have been added.</exception>
-    public async Task<KeyImport> MergeAsync(
-        IReadOnlyList<KeyRecord> records, Func<StoreFeature, ValueTask> requireFormat, CancellationToken cancellationToken)
+    public async Task<KeyImport> MergeAsync(IReadOnlyList<KeyRecord> records, CancellationToken cancellationToken)
     {
         records.ToList().ForEach(RequireFits);
-        if (Permission.FindFeature(records.SelectMany(one => one.May ?? Enumerable.Empty<Permission>())) is { } feature)
-        {
-            await requireFormat(feature);
-        }
-
         await MoveAsync(cancellationToken);
         var added = new HashSet<AuthorId>();
         var revoked = new List<string>();

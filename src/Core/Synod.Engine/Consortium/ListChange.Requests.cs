@@ -76,7 +76,7 @@ internal sealed partial class ListChange
     /// stop"), this member also stops voting under the old list permanently.
     /// </summary>
     /// <exception cref="RefusedException">The member cannot change to that list.</exception>
-    public async ValueTask BeginAsync(MemberList next, bool isAfterStop, IFormatGate? format)
+    public void Begin(MemberList next, bool isAfterStop)
     {
         // The server already has this list, so this is a retry of a request whose change is complete.
         if (next.Hash == given.Membership.List.Hash && (State.Signers.Count > 1 || next.Hash != Present.Hash))
@@ -87,11 +87,6 @@ internal sealed partial class ListChange
         if (RefusalOf(next, isAfterStop) is { } problem)
         {
             throw Conflict(problem);
-        }
-
-        if (format is not null && StoreFeature.OfList(next) is { } feature)
-        {
-            await format.RequireOnceAsync(feature, CancellationToken.None);
         }
 
         Save(given.Membership with { Next = next }, stops: isAfterStop);

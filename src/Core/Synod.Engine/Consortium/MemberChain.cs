@@ -14,13 +14,9 @@ namespace Synod.Engine.Consortium;
 /// The proposer id in the Paxos ballots with which blocks are written to the member's own acceptors. It must never have been used before.
 /// </param>
 /// <param name="storing">Held while a block is stored and applied, so that a change of the acceptors misses no block.</param>
-/// <param name="format">Raises the store format when a block needs a newer one; null if the store declares no format.</param>
 internal sealed class MemberChain(
-    ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing,
-    IFormatGate? format)
+    ShardChain chain, ShardAcceptors acceptors, ChosenBlocks blocks, EarlierTransactions earlier, ProposerId writer, SemaphoreSlim storing)
 {
-    private int _format = StoreFormats.OldestWritten;
-
     public ShardState State => chain.State;
 
     /// <summary>Looks up the data from earlier blocks that the given commands need, such as the transactions that they refer to.</summary>
@@ -72,18 +68,6 @@ internal sealed class MemberChain(
     /// <exception cref="NoQuorumException">Too few of the member's acceptors answer.</exception>
     public async ValueTask CommitAsync(Candidate block, CancellationToken cancellationToken)
     {
-        if (block.Draft.StoreFormat > _format)
-        {
-            if (format is not null)
-            {
-                // The other members may have changed to a list that this member's --max-format forbids.
-                format.CheckKnownLimit(block.Draft.StoreFormat);
-                await format.RaiseAsync(new StoreFeature(block.Draft.StoreFormat, block.Draft.DescribeFormat()), cancellationToken);
-            }
-
-            _format = block.Draft.StoreFormat;
-        }
-
         var value = block.Draft.Block.Attachments.Count == 0 ? block.Bytes : BlockCodec.Encode(block.Draft.Block);
         await storing.WaitAsync(CancellationToken.None);
         try

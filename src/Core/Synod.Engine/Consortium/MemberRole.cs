@@ -99,8 +99,7 @@ internal sealed partial class MemberRole : IShardRole
 
     private async ValueTask TakePartAsync(CancellationToken cancellationToken)
     {
-        var chain = new MemberChain(
-            _chain, _parts.Acceptors, _parts.Blocks, _parts.Earlier, ProposerIds.Draw(_ports.Entropy), _storing, _ports.Format);
+        var chain = new MemberChain(_chain, _parts.Acceptors, _parts.Blocks, _parts.Earlier, ProposerIds.Draw(_ports.Entropy), _storing);
         if (_member is null)
         {
             await LoadConsortiumAsync(chain, cancellationToken);
@@ -262,7 +261,7 @@ internal sealed partial class MemberRole : IShardRole
     /// Joins the consortium with the given member list. Returns false if the list cannot be shown to belong to this ledger.
     /// </summary>
     /// <exception cref="RefusedException">This process cannot be that member.</exception>
-    public ValueTask<bool> TryJoinAsync(Membership joining) => BetweenTurnsAsync<bool>(() =>
+    public ValueTask<bool> TryJoinAsync(Membership joining) => BetweenTurnsAsync(() =>
     {
         var signers = _chain.Read(state => state.Signers);
         var list = joining.List;
@@ -280,13 +279,13 @@ internal sealed partial class MemberRole : IShardRole
 
         if (!IsOfThisLedger(joining))
         {
-            return new(false);
+            return false;
         }
 
         if (_member is { } member)
         {
             member.Join(joining);
-            return new(true);
+            return true;
         }
 
         _ports.Memberships!.Save(Key.Ledger, joining);
@@ -294,12 +293,12 @@ internal sealed partial class MemberRole : IShardRole
 
         // Until this process is a member, the shard's loop sleeps until a read arrives. Queue a dummy read to wake it.
         _ = _mailbox.AddConfirmation(default);
-        return new(true);
+        return true;
     });
 
     /// <inheritdoc cref="Ledgers.ChangeMembers"/>
     /// <exception cref="RefusedException">This process cannot make that change.</exception>
-    public ValueTask<ConsortiumView?> ChangeMembersAsync(MemberList? next, bool isAfterStop) => BetweenTurnsAsync(async () =>
+    public ValueTask<ConsortiumView?> ChangeMembersAsync(MemberList? next, bool isAfterStop) => BetweenTurnsAsync(() =>
     {
         var member = _member ?? throw ListChange.Conflict(OnlyReads.Message);
         if (next is null)
@@ -308,13 +307,13 @@ internal sealed partial class MemberRole : IShardRole
         }
         else
         {
-            await member.BeginAsync(next, isAfterStop, _ports.Format);
+            member.Begin(next, isAfterStop);
         }
 
         return _shard.Consortium;
     });
 
-    private async ValueTask<T> BetweenTurnsAsync<T>(Func<ValueTask<T>> request)
+    private async ValueTask<T> BetweenTurnsAsync<T>(Func<T> request)
     {
         await _turn.WaitAsync(CancellationToken.None);
         try
@@ -325,7 +324,7 @@ internal sealed partial class MemberRole : IShardRole
                 throw new UnavailableException(UnavailableReason.Starting, "The member is reading its journal.");
             }
 
-            return await request();
+            return request();
         }
         finally
         {

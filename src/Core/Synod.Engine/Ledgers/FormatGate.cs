@@ -25,6 +25,9 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     // A lower bound of the store's format.
     private volatile int _known = store?.FormatAtOpening ?? StoreFormats.OldestWritten;
 
+    // The highest format that needs no further write, because the store's opening or this process has finished raising it.
+    private volatile int _written = Math.Min(store?.FormatAtOpening ?? StoreFormats.OldestWritten, StoreFormats.OldestWritten);
+
     // True from just before the format is raised until a second check, made after the raise, has found no process that is too old.
     private volatile bool _isInDoubt;
 
@@ -49,6 +52,9 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
 
     /// <summary>The pseudo-feature that is given as the reason when an operator explicitly raises the store to the newest format.</summary>
     internal static StoreFeature OnRequest { get; } = new(StoreFormats.Newest, "an operator's request");
+
+    /// <summary>False for a store without a format number, which is in memory.</summary>
+    internal bool HasFormat => store is not null;
 
     /// <summary>Logs the <see cref="Warnings"/>, and a raise that opening the store has made. Called at startup.</summary>
     public void LogWarnings()
@@ -136,10 +142,6 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
-    /// <summary>Like <see cref="HasAsync"/>, but asks nobody. So it may be false for a while after another process's raise.</summary>
-    internal bool IsKnownToHave(int format) =>
-        Math.Max(_known, store?.KnownFormat ?? 0) >= format && !_isInDoubt && Peers?.IsAnyKnownOlder(format) != true;
-
     /// <inheritdoc/>
     public void CheckKnownLimit(int format)
     {
@@ -163,7 +165,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     /// <inheritdoc/>
     public async ValueTask RaiseAsync(StoreFeature cause, CancellationToken cancellationToken)
     {
-        if (store is null)
+        if (store is null || cause.Format <= _written)
         {
             return;
         }
@@ -177,6 +179,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         // Write even if the store already shows this format: an interrupted raise may have reached only some of the places that store it.
         await store.RaiseAsync(cause.Format, cancellationToken);
         _known = Math.Max(_known, cause.Format);
+        _written = Math.Max(_written, cause.Format);
     }
 
     /// <summary>Reads the store format for the status; null if the store has no format number or does not respond.</summary>

@@ -14,7 +14,7 @@ public abstract record EngineOptions
 
     /// <summary>
     /// Features that would raise the store's format above this are refused, so that a rollback stays possible.
-    /// It is at least 11, or null for no limit. Among silos the lowest counts.
+    /// It is at least 12, or null for no limit. Among silos the lowest counts.
     /// </summary>
     public int? MaxFormat { get; set; }
 
@@ -40,7 +40,10 @@ public abstract record EngineOptions
 
         if (MaxFormat is { } maxFormat && maxFormat < StoreFormats.OldestWritten)
         {
-            yield return new OptionFault(nameof(MaxFormat), maxFormat, $"at least {StoreFormats.OldestWritten}", "no limit");
+            yield return new OptionFault(nameof(MaxFormat), maxFormat, $"at least {StoreFormats.OldestWritten}", "no limit")
+            {
+                Advice = $"With {StoreFormats.OldestWritten}, you can roll back to version 2.0, but to no earlier one.",
+            };
         }
 
         if (StateLimitMib is { } stateLimit && stateLimit < 0)

@@ -27,7 +27,10 @@ public interface IFormatGate
     /// <exception cref="UpgradeIncompleteException">The limit forbids it.</exception>
     void CheckKnownLimit(int format);
 
-    /// <summary>Raises the store format to the one that a feature needs, without checking that other processes can read it.</summary>
+    /// <summary>
+    /// Raises the store format to the one that a feature needs, without checking that other processes can read it. Once that has
+    /// succeeded, a repeat sends no request.
+    /// </summary>
     /// <exception cref="StoreException">The format may or may not have been raised.</exception>
     ValueTask RaiseAsync(StoreFeature cause, CancellationToken cancellationToken);
 }

@@ -23,9 +23,12 @@ public sealed class OptionFault
     /// <summary>The name of the property, such as <c>MaxFormat</c>.</summary>
     public string Option { get; }
 
+    /// <summary>A further sentence on what to do; null for none.</summary>
+    internal string? Advice { get; init; }
+
     /// <summary>Says what is wrong, and what to do.</summary>
     /// <param name="name">The option as the host's user writes it, such as <c>--max-format</c> or <c>Synod:MaxFormat</c>.</param>
     /// <param name="text">The value as the user wrote it, such as <c>0s</c>; null to show it as .NET does.</param>
     public string Describe(string name, string? text = null) =>
-        $"{name} must be {_range}, not '{text ?? _value}'. Leave it out for {_default}.";
+        $"{name} must be {_range}, not '{text ?? _value}'. Leave it out for {_default}." + (Advice is null ? "" : $" {Advice}");
 }

@@ -202,11 +202,6 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
     public override ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 
     /// <inheritdoc/>
-    /// <remarks>A replica stores API keys of its own.</remarks>
-    public override ValueTask UseFeatureAsync(StoreFeature feature, CancellationToken cancellationToken) =>
-        _parts.Format.RequireOnceAsync(feature, cancellationToken);
-
-    /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
 

@@ -43,7 +43,6 @@ internal sealed partial class ReplicaChain
     private volatile ProgressLog? _catchUp;
     private IDisposable? _permit;
     private bool _isLoaded;
-    private int _format = StoreFormats.OldestWritten;
 
     public ReplicaChain(
         LedgerInfo ledger, int number, ReplicaPorts ports, HostParts parts, ReplicaTrust trust, ShardOptions options, ILogger log)
@@ -434,9 +433,9 @@ internal sealed partial class ReplicaChain
     // So once the replica shows the source's newest block, that block and all earlier ones are on disk.
     private async ValueTask WriteAsync(BlockDraft draft, ReadOnlyMemory<byte> bytes, SignedBlock? next)
     {
-        if (draft.StoreFormat > _format)
+        if (draft.Feature is { } feature)
         {
-            await RaiseFormatAsync(draft);
+            await RaiseFormatAsync(feature.In(Key), draft.Height);
         }
 
         // Erase the metadata before writing the block that records the erasure. After a crash only unwritten blocks are fetched again, so
@@ -462,20 +461,19 @@ internal sealed partial class ReplicaChain
         Copy.Open();
     }
 
-    private async ValueTask RaiseFormatAsync(BlockDraft draft)
+    private async ValueTask RaiseFormatAsync(StoreFeature feature, ulong height)
     {
         try
         {
-            await _gate.CheckLimitAsync(draft.StoreFormat, CancellationToken.None);
+            await _gate.CheckLimitAsync(feature.Format, CancellationToken.None);
         }
         catch (UpgradeIncompleteException e)
         {
             // The block needs a newer store format than is allowed. The replica stays at the previous block, and keeps serving reads.
-            throw new StoreException($"Block {draft.Height} has {draft.DescribeFormat()}. {e.Message}", e);
+            throw new StoreException($"Block {height} has {feature.Name}. {e.Message}", e);
         }
 
-        await _gate.RaiseAsync(new StoreFeature(draft.StoreFormat, draft.DescribeFormat()), CancellationToken.None);
-        _format = draft.StoreFormat;
+        await _gate.RaiseAsync(feature, CancellationToken.None);
     }
 
     private static IEnumerable<Entry> OtherThanPostings(Block block) =>

@@ -68,8 +68,8 @@ public sealed class AppliedBlock
     /// <summary>The block.</summary>
     public Block Block => Draft.Block;
 
-    /// <inheritdoc cref="BlockDraft.StoreFormat"/>
-    public int StoreFormat => Draft.StoreFormat;
+    /// <inheritdoc cref="BlockDraft.Feature"/>
+    public StoreFeature? Feature => Draft.Feature;
 
     /// <inheritdoc cref="ShardState.Stage"/>
     public ShardStage Stage { get; }

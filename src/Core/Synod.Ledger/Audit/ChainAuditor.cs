@@ -92,9 +92,6 @@ public sealed partial class ChainAuditor
     /// <summary>The signing keys named by the blocks checked so far, in order.</summary>
     public SignerHistory Signers => _state.Signers;
 
-    /// <summary>The lowest format of a store that contains the blocks checked so far.</summary>
-    public int StoreFormat { get; private set; } = StoreFormats.OldestWritten;
-
     /// <summary>The settings after the blocks checked so far.</summary>
     public IEnumerable<Setting> Settings => _state.Settings.Values;
 
@@ -262,7 +259,6 @@ public sealed partial class ChainAuditor
         }
 
         _state.Commit(draft);
-        StoreFormat = Math.Max(StoreFormat, draft.StoreFormat);
         return new AppliedBlock(draft, _state);
     }
 

@@ -48,7 +48,7 @@ public sealed partial class BlockDraft
     /// <summary>A command that uses a <see cref="StoreFeature"/> of a higher format is refused, as older programs refuse it.</summary>
     public int MaxFormat { get => Overlay.MaxFormat; set => Overlay.MaxFormat = value; }
 
-    /// <summary>The newest feature that an entry of the block uses; null for none. The block's bytes may not show it.</summary>
+    /// <summary>The newest feature that an entry of the block uses; null for none. A replay finds it too.</summary>
     public StoreFeature? Feature { get; private set; }
 
     /// <summary>The block's height.</summary>
@@ -77,9 +77,6 @@ public sealed partial class BlockDraft
 
     /// <summary>True while the block has no entries: such a block is never made.</summary>
     public bool IsEmpty => EntryCount == 0;
-
-    /// <summary>The format of a store with this block (<see cref="StoreFormats"/>): older programs refuse it.</summary>
-    public int StoreFormat { get; private set; } = StoreFormats.OldestWritten;
 
     /// <summary>The effect of each entry, in order.</summary>
     public IReadOnlyList<EntryEffect> Effects => _effects;
@@ -274,18 +271,6 @@ public sealed partial class BlockDraft
     public (Account Account, Held Held) AccountOf(AccountId id) =>
         (Overlay.Existing(id), Overlay.Holds.HeldOf(Overlay.Accounts.FindNumber(id)));
 
-    /// <summary>Says why the block has its <see cref="StoreFormat"/>, for the log.</summary>
-    public string DescribeFormat()
-    {
-        if (Feature?.Format == StoreFormat)
-        {
-            return $"{Feature.Name} in {Key}";
-        }
-
-        var position = Enumerable.Range(0, EntryCount).First(i => StoreFormats.Of(_entries.Bytes[i].Span, _entries[i]) >= StoreFormat);
-        return $"entry {FirstIndex + (ulong)position} of {Key} ({EntryCodec.KindOf(_entries.Bytes[position].Span)})";
-    }
-
     /// <summary>Another draft of the same block and time, as this one was before its first command.</summary>
     public BlockDraft Recreate()
     {
@@ -312,7 +297,7 @@ public sealed partial class BlockDraft
     internal void MergeInto(ShardState state) => Overlay.MergeInto(state);
 
     /// <summary>Raises the block's format if the staged entry needs that.</summary>
-    internal void NoteStagedFeature() => Note(Overlay.StagedFeature);
+    internal void NoteStagedFeature() => Feature = StoreFeature.Newer(Feature, Overlay.StagedFeature);
 
     /// <summary>Commits the staged entry. Returns false, and changes nothing, if it does not fit.</summary>
     internal bool TryAppend(
@@ -345,15 +330,6 @@ public sealed partial class BlockDraft
         }
     }
 
-    private void Note(StoreFeature? feature)
-    {
-        if (feature is not null)
-        {
-            Feature = StoreFeature.Newer(Feature, feature);
-            StoreFormat = Math.Max(StoreFormat, feature.Format);
-        }
-    }
-
     private Refusal? RefusalOfOpening(Account[] missing)
     {
         if (missing is [])
@@ -379,8 +355,6 @@ public sealed partial class BlockDraft
         {
             DatedCount++;
         }
-
-        StoreFormat = Math.Max(StoreFormat, StoreFormats.Of(bytes.Span, entry));
     }
 
     private bool TryAppend(Entry entry, Metadata metadata, MetadataSalt salt, out ulong index)

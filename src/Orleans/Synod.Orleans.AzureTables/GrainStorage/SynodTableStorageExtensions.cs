@@ -35,9 +35,7 @@ public static class SynodTableStorageExtensions
         var table = account.GetTableClient(tableName);
         silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(new TableCreation(table));
         silo.Services.AddGrainStorage(Default, (services, _) => new RowGrainStorage(
-            new TableStateRows(
-                table, services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,
-                () => RowGrainStorage.AllowHashedRowAsync(services)),
+            new TableStateRows(table, services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId),
             services.GetKeyedService<IGrainStorageSerializer>(Default) ?? StateSerializer.Choose(silo.Services, services),
             services.GetRequiredService<IActivatorProvider>()));
         return silo;

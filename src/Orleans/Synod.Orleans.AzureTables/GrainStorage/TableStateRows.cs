@@ -10,7 +10,7 @@ namespace Synod.Orleans.AzureTables;
 /// That layout gives several keys the same <em>plain row</em>, and some keys none. So each row names its owner. A key whose plain row
 /// belongs to another key, or cannot exist, gets a <em>hashed row</em>. A row without an owner goes to the first key that reads it.
 /// </remarks>
-internal sealed class TableStateRows(TableClient table, string serviceId, Func<Task> allowHashedRow) : IStateRows
+internal sealed class TableStateRows(TableClient table, string serviceId) : IStateRows
 {
     private const string Owner = "Owner";
 
@@ -56,7 +56,6 @@ internal sealed class TableStateRows(TableClient table, string serviceId, Func<T
             }
         }
 
-        await allowHashedRow();
         return Mark(await TryChangeAsync(() => table.AddEntityAsync(Fill(HashedRowOf(key), key, data))));
     });
 

@@ -13,9 +13,8 @@ namespace Synod.Silo;
 /// class and the assembly instead.
 /// </summary>
 /// <param name="orleans">Orleans' binder, which decides about all types without an alias.</param>
-/// <param name="writesAliases">False to write the names of Orleans' binder. Aliases are read in any case.</param>
-internal sealed class AliasBinder(
-    ISerializationBinder orleans, TypeConverter names, IReadOnlyDictionary<string, Type> aliases, bool writesAliases) : ISerializationBinder
+internal sealed class AliasBinder(ISerializationBinder orleans, TypeConverter names, IReadOnlyDictionary<string, Type> aliases)
+    : ISerializationBinder
 {
     private static readonly TypeNameParseOptions Nested = new() { MaxNodes = 1_000 };
 
@@ -24,21 +23,20 @@ internal sealed class AliasBinder(
     private readonly ConcurrentDictionary<(string? Assembly, string Name), Type> _read = new();
 
     /// <summary>Wraps Orleans' binder. An application's own binder stays as it is.</summary>
-    public static void AddTo(IServiceCollection services, bool writesAliases) => services.AddOptions<OrleansJsonSerializerOptions>()
+    public static void AddTo(IServiceCollection services) => services.AddOptions<OrleansJsonSerializerOptions>()
         .PostConfigure<TypeConverter, IOptions<TypeManifestOptions>>((json, names, manifest) =>
         {
             var settings = json.JsonSerializerSettings;
             if (settings.SerializationBinder?.GetType() == typeof(OrleansJsonSerializationBinder))
             {
-                settings.SerializationBinder =
-                    new AliasBinder(settings.SerializationBinder, names, manifest.Value.WellKnownTypeAliases, writesAliases);
+                settings.SerializationBinder = new AliasBinder(settings.SerializationBinder, names, manifest.Value.WellKnownTypeAliases);
             }
         });
 
     public void BindToName(Type serializedType, out string? assemblyName, out string? typeName)
     {
         assemblyName = null;
-        typeName = writesAliases ? _written.GetOrAdd(serializedType, FormatWithAliases) : null;
+        typeName = _written.GetOrAdd(serializedType, FormatWithAliases);
         if (typeName is null)
         {
             orleans.BindToName(serializedType, out assemblyName, out typeName);

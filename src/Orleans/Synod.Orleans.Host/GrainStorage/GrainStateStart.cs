@@ -18,9 +18,7 @@ internal static class GrainStateStart
     public static void AddTo(this IGrainStateStore place, ISiloBuilder silo)
     {
         silo.Services.AddGrainStorage(Default, (services, _) => new RowGrainStorage(
-            place.OpenRows(
-                services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId,
-                () => RowGrainStorage.AllowHashedRowAsync(services)),
+            place.OpenRows(services.GetRequiredService<IOptions<ClusterOptions>>().Value.ServiceId),
             SerializerOf(place, silo.Services, services), services.GetRequiredService<IActivatorProvider>()));
         if (!silo.Services.Any(service => service.ServiceType == typeof(IReminderTable)))
         {

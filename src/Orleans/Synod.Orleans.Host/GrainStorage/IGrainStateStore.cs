@@ -33,8 +33,7 @@ internal interface IGrainStateStore : IAsyncDisposable
     }
 
     /// <summary>The states of one service.</summary>
-    /// <param name="allowHashedRow">Is awaited before a state gets a row under its hash, and throws if the format forbids it.</param>
-    IStateRows OpenRows(string serviceId, Func<Task> allowHashedRow);
+    IStateRows OpenRows(string serviceId);
 
     /// <summary>Makes it the silo's reminder table.</summary>
     void AddReminders(ISiloBuilder silo);

@@ -49,8 +49,7 @@ internal sealed class PostgresGrainState : IGrainStateStore
 
     public string Kind => "postgres";
 
-    public IStateRows OpenRows(string serviceId, Func<Task> allowHashedRow) =>
-        new PostgresStateRows(_database, Quote(StateTable), serviceId, allowHashedRow);
+    public IStateRows OpenRows(string serviceId) => new PostgresStateRows(_database, Quote(StateTable), serviceId);
 
     public void AddReminders(ISiloBuilder silo) => silo.AddReminders().Services.AddSingleton<IReminderTable>(services =>
         new PostgresReminderTable(

@@ -7,7 +7,7 @@ namespace Synod.Silo;
 /// <summary>States in a table of PostgreSQL. A key that its columns or their index cannot hold is replaced by its hash.</summary>
 /// <remarks>ETags are random. A counter would begin again after a state was cleared, and could match an outdated activation's.</remarks>
 /// <param name="table">The quoted name of a table with the <see cref="Columns"/>.</param>
-internal sealed class PostgresStateRows(NpgsqlDataSource database, string table, string serviceId, Func<Task> allowHashedRow) : IStateRows
+internal sealed class PostgresStateRows(NpgsqlDataSource database, string table, string serviceId) : IStateRows
 {
     public const string Columns = """
         service_id text, grain_type text, grain_key text, state_name text, etag text not null, state bytea not null,
@@ -44,7 +44,6 @@ internal sealed class PostgresStateRows(NpgsqlDataSource database, string table,
             return isInserted ? etag : null;
         }
 
-        await allowHashedRow();
         return await database.ChangeAsync(insert, [.. HashedAddressOf(key), etag, data]) ? etag : null;
     }
 

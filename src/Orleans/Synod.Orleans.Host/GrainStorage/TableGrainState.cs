@@ -28,7 +28,7 @@ internal sealed class TableGrainState(TableServiceClient account) : IGrainStateS
 
     private TableClient Reminders => account.GetTableClient(ReminderTable);
 
-    public IStateRows OpenRows(string serviceId, Func<Task> allowHashedRow) => new TableStateRows(States, serviceId, allowHashedRow);
+    public IStateRows OpenRows(string serviceId) => new TableStateRows(States, serviceId);
 
     public void AddReminders(ISiloBuilder silo) => silo.UseAzureTableReminderService(reminders =>
     {

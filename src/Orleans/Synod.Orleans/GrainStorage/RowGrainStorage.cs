@@ -1,4 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
 
@@ -7,12 +6,6 @@ namespace Synod.Orleans;
 /// <summary>A grain storage with one row for each state. Every write is conditional on the ETag that was read.</summary>
 internal sealed class RowGrainStorage(IStateRows rows, IGrainStorageSerializer serializer, IActivatorProvider activators) : IGrainStorage
 {
-    /// <summary>Raises the store's format for a hashed row. A silo without the ledger has no store, and so no format to keep.</summary>
-    /// <exception cref="UpgradeIncompleteException">The format cannot be raised.</exception>
-    public static Task AllowHashedRowAsync(IServiceProvider silo) =>
-        silo.GetService<ILedgerService>()?.UseFeatureAsync(StoreFeature.HashedGrainRow, CancellationToken.None).AsTask()
-        ?? Task.CompletedTask;
-
     public async Task ReadStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)
     {
         var row = await rows.ReadAsync(new StateKey(grainId, stateName));
@@ -28,18 +21,9 @@ internal sealed class RowGrainStorage(IStateRows rows, IGrainStorageSerializer s
     {
         var key = new StateKey(grainId, stateName);
         var data = serializer.Serialize(grainState.State).ToArray();
-        try
-        {
-            var etag = grainState.ETag is { } read ? await rows.UpdateAsync(key, read, data) : await rows.InsertAsync(key, data);
-            grainState.ETag = etag ?? throw Conflict(key);
-            grainState.RecordExists = true;
-        }
-        catch (UpgradeIncompleteException e)
-        {
-            throw new OrleansException(
-                $"The state {key} cannot be saved: another grain has its row, or the table does not take its key. "
-                + $"It needs a row of another form. {e.Message}");
-        }
+        var etag = grainState.ETag is { } read ? await rows.UpdateAsync(key, read, data) : await rows.InsertAsync(key, data);
+        grainState.ETag = etag ?? throw Conflict(key);
+        grainState.RecordExists = true;
     }
 
     public async Task ClearStateAsync<T>(string stateName, GrainId grainId, IGrainState<T> grainState)

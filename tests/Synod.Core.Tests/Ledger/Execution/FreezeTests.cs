@@ -26,7 +26,6 @@ public sealed class FreezeTests : IDisposable
 
         var posted = Assert.IsType<PendingPosted>(Assert.Single(_shard.Draft.Effects).Entry);
         Assert.Equal((Make.At(10), Make.Units(30)), (posted.EffectiveAt, Paid));
-        Assert.Equal(StoreFormats.OldestWritten, _shard.Draft.StoreFormat);
     }
 
     [Fact]
@@ -43,7 +42,7 @@ public sealed class FreezeTests : IDisposable
     [InlineData("void", 0u)]
     [InlineData("post", 20u)]
     [InlineData("capture", 5u)]
-    public void A_client_may_end_it_after_its_date_in_format_12(string how, uint paid)
+    public void A_client_may_end_it_after_its_date(string how, uint paid)
     {
         Command end = how switch
         {
@@ -51,11 +50,9 @@ public sealed class FreezeTests : IDisposable
             "post" => Make.PostIt("rent", paid),
             _ => new CapturePending(Make.Id("part"), Make.Id("rent"), [Make.Units(paid)]),
         };
-        _shard.Next(20).Draft.MaxFormat = 11;
-        Assert.Equal(new Outcome.Refused(StoreFeature.BeyondMaxFormat), _shard.Do(end));
 
-        Assert.Equal(12, _shard.Next(21).Have(end).Draft.StoreFormat);
-        _shard.Next(22);
+        _shard.Next(20).Next(21).Have(end).Next(22);
+
         Assert.Equal(Make.Units(paid), Paid);
     }
 

@@ -74,19 +74,19 @@ public class SnapshotTests
     }
 
     [Fact]
-    public void A_ledger_with_marked_event_ids_needs_format_12_and_keeps_its_mark_in_version_14()
+    public void A_ledger_with_marked_event_ids_keeps_its_mark_in_version_14()
     {
         var state = new ShardState(ShardKey.Directory);
         var draft = state.Draft(new Timestamp(1), UInt128.One);
         draft.OpenShard(1, "example.com/synod/0", new byte[] { 1 });
         Assert.True(draft.TryExecute(new CreateLedger(LedgerName.Parse("old"), 1), History.Empty, default, out _));
         Assert.True(draft.TryExecute(new CreateLedger(LedgerName.Parse("new"), 1) { MarksEventIds = true }, History.Empty, default, out _));
-        var block = BlockCodec.Encode(draft.Seal());
+        draft.Seal();
         state.Commit(draft);
 
         var written = SnapshotCodec.Encode(state);
 
-        Assert.Equal((12, 14), (StoreFormats.OfBlock(block), (int)written[0]));
+        Assert.Equal(14, written[0]);
         Assert.Equal([false, true], SnapshotCodec.Decode(written).LedgersByAge.Select(ledger => ledger.MarksEventIds));
     }
 

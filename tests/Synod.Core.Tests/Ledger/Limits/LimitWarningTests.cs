@@ -30,20 +30,9 @@ public sealed class LimitWarningTests : IDisposable
         Assert.Equal("37 4 41", _shard.Next(Day).KindsOf(Hold("estimate", 90)));
         _shard.Have(new PostPending(Make.Id("estimate"), [new Amount(1)]));
         Assert.Equal("3", _shard.KindsOf(Pay("a", 78)));
-        Assert.Null(_shard.Draft.Feature);
 
         Assert.Equal("3 41", _shard.KindsOf(Pay("b", 1)));
-        Assert.Equal(StoreFeature.RepeatedWarning, _shard.Draft.Feature);
         Assert.Equal("3", _shard.KindsOf(Pay("c", 1)));
-    }
-
-    [Fact]
-    public void Below_its_format_a_debit_is_accepted_without_a_repeated_warning()
-    {
-        _shard.Have(Hold("r", 1), Make.VoidIt("r")).Draft.MaxFormat = 11;
-
-        Assert.Equal("3", _shard.KindsOf(Pay("a", 1)));
-        Assert.Null(_shard.Draft.Feature);
     }
 
     [Fact]

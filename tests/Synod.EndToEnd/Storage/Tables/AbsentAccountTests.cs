@@ -39,13 +39,13 @@ public sealed class AbsentAccountTests : IDisposable
     {
         var store = await OpenAsync();
         var gate = new FormatGate(store.Format, _clock);
-        await (await OpenAsync()).Format.RaiseAsync(12, default);
+        await (await OpenAsync()).Format.RaiseAsync(13, default);
         await store.Sets.RefreshAsync(default);
         _home.Refuses = true;
 
-        await gate.RaiseAsync(new StoreFeature(12, "a payment"), default);
+        await gate.RaiseAsync(new StoreFeature(13, "a payment"), default);
 
-        Assert.True(await gate.HasAsync(12, default));
+        Assert.True(await gate.HasAsync(13, default));
     }
 
     [Fact]
@@ -54,12 +54,12 @@ public sealed class AbsentAccountTests : IDisposable
         var store = await OpenAsync();
         _second.Hangs = true;
         _third.Refuses = true;
-        Assert.True(store.Format.RaiseAsync(12, default).AsTask().IsCompletedSuccessfully);
+        Assert.True(store.Format.RaiseAsync(13, default).AsTask().IsCompletedSuccessfully);
 
         _third.Refuses = false;
         await store.Sets.RefreshAsync(default);
 
-        Assert.Equal((12L, 11L, 12L), (_home.Format, _second.Format, _third.Format));
+        Assert.Equal((13L, 12L, 13L), (_home.Format, _second.Format, _third.Format));
     }
 
     [Fact]
@@ -67,13 +67,13 @@ public sealed class AbsentAccountTests : IDisposable
     {
         var store = await OpenAsync();
         _second.Refuses = true;
-        await store.Format.RaiseAsync(12, default);
+        await store.Format.RaiseAsync(13, default);
         _second.Refuses = false;
         var fresh = new MemoryAccount("d");
 
         await SharedTables.MoveHomeAsync(new MemoryBackend([_second, _third, fresh]), ["b", "c"], "d", lost: 1, default);
 
-        Assert.Equal((11L, 12L), (_second.Format, fresh.Format));
+        Assert.Equal((12L, 13L), (_second.Format, fresh.Format));
     }
 
     [Fact]
@@ -107,11 +107,11 @@ public sealed class AbsentAccountTests : IDisposable
     public async Task Further_accounts_get_the_format_of_the_first()
     {
         var store = await OpenAsync(["a"]);
-        Assert.Equal((11L, false), (_home.Format, store.Sets.OutlivesHome));
+        Assert.Equal((12L, false), (_home.Format, store.Sets.OutlivesHome));
 
         await (await SharedTables.OpenToChangeAsync(Accounts, ["a"], null, default)).Sets.RequestChangeAsync([], ["b", "c"], default);
 
-        Assert.Equal((11L, 11L, 11L), (_home.Format, _second.Format, _third.Format));
+        Assert.Equal((12L, 12L, 12L), (_home.Format, _second.Format, _third.Format));
     }
 
     [Fact]

@@ -41,22 +41,23 @@ public sealed class MajorityStoreTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a")]
-    [InlineData("abc")]
-    public async Task An_old_store_keeps_its_format_while_it_is_read_and_gets_11_when_it_is_served(string given)
+    [InlineData("a", 8)]
+    [InlineData("abc", 8)]
+    [InlineData("abc", 11)]
+    public async Task An_old_store_keeps_its_format_while_it_is_read_and_gets_12_when_it_is_served(string given, int old)
     {
         await (given == "a" ? _accounts.OpenWithHomeAsync(given) : _accounts.OpenAsync(given));
         foreach (var (index, letter) in given.Index())
         {
             var table = _accounts[letter].Table(StoreRow.TableName);
-            await table.PutAsync(((await StoreRow.ReadAsync(table, index + 1, default))! with { Format = 8 }).ToRow(), default);
+            await table.PutAsync(((await StoreRow.ReadAsync(table, index + 1, default))! with { Format = old }).ToRow(), default);
         }
 
         await _accounts.ReadAsync(given);
-        Assert.All(given, letter => Assert.Equal(8, _accounts[letter].Format));
+        Assert.All(given, letter => Assert.Equal(old, _accounts[letter].Format));
 
         var store = await _accounts.OpenAsync(given);
-        Assert.Equal((11, 8), (await store.Format.ReadAsync(default), store.Format.RaisedFrom));
+        Assert.Equal((12, old), (await store.Format.ReadAsync(default), store.Format.RaisedFrom));
     }
 
     [Theory]

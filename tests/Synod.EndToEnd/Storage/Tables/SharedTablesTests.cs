@@ -70,10 +70,10 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
         var made = await OpenAsync(acceptors: 3);
 
         // At once, as two silos may.
-        await Task.WhenAll(made.Format.RaiseAsync(11, default).AsTask(), made.Format.RaiseAsync(12, default).AsTask());
+        await Task.WhenAll(made.Format.RaiseAsync(12, default).AsTask(), made.Format.RaiseAsync(13, default).AsTask());
 
         var rows = new TableClient(Connection, "SynodStore").Query<TableEntity>().ToArray();
-        Assert.Equal([12L, 12L, 12L], rows.Select(row => row.GetInt64("Format")!.Value));
+        Assert.Equal([13L, 13L, 13L], rows.Select(row => row.GetInt64("Format")!.Value));
         Assert.Equal(made.StoreId, (await OpenAsync()).StoreId);
     }
 
@@ -245,7 +245,7 @@ public sealed class SharedTablesTests : IAsyncLifetime, IDisposable
                 origin, serviceId)
             : SharedTables.OpenOrCreateAsync(
                 new AzureBackend(), connections, acceptors, origin, serviceId, storeIsNew => Signer(key, makesKey || storeIsNew),
-                clock ?? TimeProvider.System, default, maxFormat: 11);
+                clock ?? TimeProvider.System, default, maxFormat: 12);
 
     private async Task RefusedAsync(
         string words, string[]? connections = null, int? acceptors = null, string? origin = null, string key = "signing.key",

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Ledger;
+using Synod.Proofs;
 using Synod.Storage.Memory;
 using static Synod.Engine.Tests.Machine;
 
@@ -87,28 +88,28 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_store_above_the_limit_keeps_its_features_and_warns()
     {
-        _format.Declared = 12;
-        _machine.Options = new() { MaxFormat = 11 };
+        _format.Declared = 13;
+        _machine.Options = new() { MaxFormat = 12 };
         var server = await _machine.StartWithBankAsync();
 
-        await server.RequireFormatAsync(12, "a test", default);
+        await server.RequireFormatAsync(13, "a test", default);
 
-        Assert.Contains("already has format 12, so --max-format 11", Assert.Single(server.Warnings), StringComparison.Ordinal);
+        Assert.Contains("already has format 13, so --max-format 12", Assert.Single(server.Warnings), StringComparison.Ordinal);
         Assert.Equal(server.Warnings, _log.Lines);
     }
 
     [Fact]
     public async Task The_limit_refuses_the_next_format_by_name_and_no_feature_of_its_own()
     {
-        _machine.Options = new() { MaxFormat = 11 };
+        _machine.Options = new() { MaxFormat = 12 };
         var server = await _machine.StartWithBankAsync();
 
         var refusal = await Assert.ThrowsAsync<UpgradeIncompleteException>(
-            async () => await server.RequireFormatAsync(12, "a test", default));
+            async () => await server.RequireFormatAsync(13, "a test", default));
 
-        Assert.Contains("format 12, and --max-format 11", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("format 13, and --max-format 12", refusal.Message, StringComparison.Ordinal);
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Give("grant", "world", Timestamp.Max)));
-        Assert.Equal(11, _format.Declared);
+        Assert.Equal(12, _format.Declared);
         Assert.Empty(_log.Lines);
     }
 
@@ -118,15 +119,15 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
         var server = await _machine.StartWithBankAsync();
         _format.PassingChecks = 0;
         Assert.Equal(["node 2"], (await Assert.ThrowsAsync<UpgradeIncompleteException>(RequireAsync)).Processes);
-        Assert.Equal(11, _format.Declared);
+        Assert.Equal(12, _format.Declared);
 
         _format.PassingChecks = int.MaxValue;
         await RequireAsync();
 
-        Assert.Equal(12, _format.Declared);
-        Assert.Contains("from 11 to 12, because of a new feature", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Equal(13, _format.Declared);
+        Assert.Contains("from 12 to 13, because of a new feature", Assert.Single(_log.Lines), StringComparison.Ordinal);
 
-        Task RequireAsync() => server.RequireFormatAsync(12, "a new feature", default).AsTask();
+        Task RequireAsync() => server.RequireFormatAsync(13, "a new feature", default).AsTask();
     }
 
     [Fact]
@@ -136,15 +137,15 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
 
         await _machine.StartAsync();
 
-        Assert.Contains("rises from 4 to 11", Assert.Single(_log.Lines), StringComparison.Ordinal);
+        Assert.Contains("rises from 4 to 12", Assert.Single(_log.Lines), StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_limit_is_checked_without_a_read_of_the_format_that_could_hold_a_shard()
     {
-        var gate = new FormatGate(_format, _machine.Time) { MaxFormat = 11 };
+        var gate = new FormatGate(_format, _machine.Time) { MaxFormat = 12 };
 
-        Assert.Throws<UpgradeIncompleteException>(() => gate.CheckKnownLimit(12));
+        Assert.Throws<UpgradeIncompleteException>(() => gate.CheckKnownLimit(13));
 
         Assert.Equal(0, _format.Reads);
     }
@@ -174,6 +175,37 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
 
         await replica.RaiseFormatAsync(default);
         Assert.Equal(StoreFormats.Newest, _format.Declared);
+    }
+
+    // As above, the replica declares a format that no open store has.
+    [Theory]
+    [InlineData(7)]
+    [InlineData(8)]
+    public async Task A_read_replica_copies_a_block_with_a_feature_only_if_its_limit_allows_the_raise(int limit)
+    {
+        var server = await _machine.StartWithBankAsync();
+        await server.SubmitOneAsync(Pay("debt", "a", "world", 90) with { PastOverdraft = true });
+        Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(StoreFormatTests.Sale("sale")));
+        var trusted = TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        var format = new DeclaredFormat { Declared = 7 };
+        using var own = new TestSigner();
+        using var stop = new CancellationTokenSource();
+        var ports = new ReplicaPorts(
+            [new LyingSourceTests.Source(server, server, block => block)], new MemorySlotStore(), new MemoryShardIndex(),
+            new FollowerNotes(), own, new SeededEntropy(1), Simulated.Time);
+        var replica = new ReadReplica(
+            ports with { Format = format }, trusted, new ShardOptions { MaxFormat = limit }, NullLoggerFactory.Instance);
+        await replica.LoadAsync();
+
+        var running = replica.RunAsync(stop.Token);
+        await Simulated.AdvanceAsync(TimeSpan.FromMinutes(2));
+
+        var height = server.Shards.Single(shard => shard.Key == BankShard).Status.Height;
+        var hasSale = replica.Heads.Any(head => head.Shard == BankShard && head.Height == height);
+        var warns = replica.Warnings.Any(warning => warning.Contains("--max-format 7", StringComparison.Ordinal));
+        stop.Cancel();
+        await running;
+        Assert.Equal((limit, limit == 8, limit == 7), (format.Declared, hasSale, warns));
     }
 
     private static int ShardOf(string account) => Layout.ShardOf(AccountId.Parse(account));

@@ -50,18 +50,18 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
     [Fact]
     public async Task The_format_is_raised_only_while_no_other_server_is_alive()
     {
-        await DirectoryStore.Open(_path, null, null, maxFormat: 11).DisposeAsync();
+        await DirectoryStore.Open(_path, null, null, maxFormat: 12).DisposeAsync();
         var (first, second) = (await StartAsync(), await StartAsync());
 
         var refused = await Assert.ThrowsAsync<UpgradeIncompleteException>(
-            () => second.Ledgers.RequireFormatAsync(12, "a test", default).AsTask());
+            () => second.Ledgers.RequireFormatAsync(13, "a test", default).AsTask());
         Assert.Equal(ProblemType.UpgradeIncomplete, ProblemMapper.ProblemOf(refused).Type);
         Assert.Equal(["server 1"], ProblemMapper.ProblemOf(refused).Processes);
-        Assert.Equal(11, (await second.Ledgers.StatusAsync(default)).Format);
+        Assert.Equal(12, (await second.Ledgers.StatusAsync(default)).Format);
 
         await first.EndAsync();
-        await second.Ledgers.RequireFormatAsync(12, "a test", default);
-        Assert.Equal(12, (await second.Ledgers.StatusAsync(default)).Format);
+        await second.Ledgers.RequireFormatAsync(13, "a test", default);
+        Assert.Equal(13, (await second.Ledgers.StatusAsync(default)).Format);
     }
 
     // Regression: the first process got no request while the second one ran, so it did not notice that it was deposed.

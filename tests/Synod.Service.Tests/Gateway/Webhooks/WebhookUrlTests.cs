@@ -22,7 +22,6 @@ public sealed class WebhookUrlTests : IDisposable
 
     private readonly MemoryStore _store = new();
     private readonly Scratch _scratch = new();
-    private readonly Declared _format = new();
     private int _starts;
 
     public void Dispose()
@@ -32,7 +31,7 @@ public sealed class WebhookUrlTests : IDisposable
     }
 
     [Fact]
-    public async Task No_block_shows_a_token_and_a_block_with_a_URL_needs_format_12()
+    public async Task No_block_shows_a_token()
     {
         await using var ledgers = await StartAsync();
         await using var host = await GatewayHost.StartAsync(service: ledgers, sendsWebhooks: false);
@@ -45,7 +44,7 @@ public sealed class WebhookUrlTests : IDisposable
 
         Assert.Equal(HttpStatusCode.OK, repeat.StatusCode);
         Assert.Equal($"https://{Token}.example/{Token}", renewed.GetProperty("url").GetString());
-        Assert.Equal((before + 3, 12), (await HeightAsync(host), _format.Value));
+        Assert.Equal(before + 3, await HeightAsync(host));
         for (var height = before + 1; height <= before + 3; height++)
         {
             var json = await host.Client.GetStringAsync($"/v1/ledgers/bank/shards/0/blocks/{height}");
@@ -56,28 +55,24 @@ public sealed class WebhookUrlTests : IDisposable
             request.Headers.Add("Accept", "application/octet-stream");
             var block = await (await host.Client.SendAsync(request)).Content.ReadAsByteArrayAsync();
             Assert.DoesNotContain(Token, Encoding.Latin1.GetString(block), StringComparison.Ordinal);
-            Assert.Equal(12, StoreFormats.OfBlock(block));
         }
     }
 
     [Fact]
-    public async Task Format_11_takes_no_URL_and_an_old_webhook_stays_readable_for_version_1_10()
+    public async Task A_plain_URL_of_version_1_10_is_read_and_a_new_secret_stores_it_encrypted()
     {
         const string Old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
-        await using var ledgers = await StartAsync(maxFormat: 11);
+        await using var ledgers = await StartAsync();
         await using var host = await GatewayHost.StartAsync(service: ledgers, sendsWebhooks: false);
         var shard = ledgers.Shards.Single(one => one.Key.Ledger == Bank);
         await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default);
 
-        await (await host.PutAsync(Hooks + "/new", $$"""{"url":"{{Url}}"}""")).ProblemAsync(409, "upgrade-incomplete");
-        await (await host.PatchAsync(Hooks + "/old", $$"""{"url":"{{Url}}"}""")).ProblemAsync(409, "upgrade-incomplete");
         (await host.PutAsync(Hooks + "/old", """{"url":"https://old.example"}""")).EnsureSuccessStatusCode();
         (await host.PostAsync(Hooks + "/old/secret")).EnsureSuccessStatusCode();
 
-        var settings = (await shard.SettingsAsync(default)).Where(one => one.Name.StartsWith("webhooks/", StringComparison.Ordinal));
-        Assert.Equal(["webhooks/old", "webhooks/old/changes"], settings.Select(one => one.Name));
-        Assert.All(settings, one => Assert.StartsWith("""{"url":"https://old.example",""", one.Value, StringComparison.Ordinal));
-        Assert.Equal(11, _format.Value);
+        var changes = (await shard.SettingsAsync(default)).Single(one => one.Name == "webhooks/old/changes");
+        Assert.DoesNotContain("old.example", changes.Value, StringComparison.Ordinal);
+        Assert.Equal("https://old.example", (await ledgers.Webhooks.FindAsync(Bank, "old", default))!.Webhook.Url);
     }
 
     [Theory]
@@ -151,35 +146,17 @@ public sealed class WebhookUrlTests : IDisposable
         return _scratch["saved.key"];
     }
 
-    private Task<LocalLedgers> StartAsync(int? maxFormat = null) => StartAsync(_store.Signer, _store.Origin, maxFormat);
+    private Task<LocalLedgers> StartAsync() => StartAsync(_store.Signer, _store.Origin);
 
-    private async Task<LocalLedgers> StartAsync(ICheckpointSigner signer, string origin, int? maxFormat = null)
+    private async Task<LocalLedgers> StartAsync(ICheckpointSigner signer, string origin)
     {
         var ports = new HostPorts(
             [.. _store.Acceptors.Select(StoredAcceptor.Over)], _store.Index, signer, new SeededEntropy(++_starts), TimeProvider.System,
-            origin)
-        {
-            Format = _format,
-        };
-        var ledgers = new LocalLedgers(ports, new ShardOptions { MaxFormat = maxFormat }, NullLoggerFactory.Instance);
+            origin);
+        var ledgers = new LocalLedgers(ports, new ShardOptions(), NullLoggerFactory.Instance);
         await ledgers.StartAsync(default);
         await ledgers.CreateLedgerAsync(Bank, 1, default);
         return ledgers;
-    }
-
-    private sealed class Declared : IStoreFormat
-    {
-        public int Value { get; private set; } = 11;
-
-        public int FormatAtOpening => 11;
-
-        public ValueTask<int> ReadAsync(CancellationToken cancellationToken) => new(Value);
-
-        public ValueTask RaiseAsync(int format, CancellationToken cancellationToken)
-        {
-            Value = Math.Max(Value, format);
-            return default;
-        }
     }
 
     private sealed class FixedSecret : ICheckpointSigner

@@ -107,10 +107,6 @@ public interface ILedgerService
     /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
     ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => default;
 
-    /// <summary>Raises the store format for a feature, unless the store has that format already.</summary>
-    /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
-    ValueTask UseFeatureAsync(StoreFeature feature, CancellationToken cancellationToken) => default;
-
     /// <summary>
     /// Raises the store format to the newest one that this version supports, at an operator's request. A read replica raises the format of
     /// its own data directory.

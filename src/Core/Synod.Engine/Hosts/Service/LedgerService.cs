@@ -69,13 +69,6 @@ public abstract partial class LedgerService : ILedgerService
     }
 
     /// <inheritdoc/>
-    public virtual ValueTask UseFeatureAsync(StoreFeature feature, CancellationToken cancellationToken)
-    {
-        ThrowIfUnavailable();
-        return Format?.RequireOnceAsync(feature, cancellationToken) ?? default;
-    }
-
-    /// <inheritdoc/>
     public Webhooks Webhooks => field ??= new Webhooks(
         (name, cancellationToken) =>
         {
@@ -89,8 +82,7 @@ public abstract partial class LedgerService : ILedgerService
         },
         () => LedHere,
         SendsEventsOf,
-        Signer,
-        RequireFeatureAsync);
+        Signer);
 
     internal static RefusedException NoMember => new(new Refusal(
         RefusalCode.LedgerConflict,
@@ -127,8 +119,8 @@ public abstract partial class LedgerService : ILedgerService
                     $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name, such as Europe/Prague.", nameof(ledger));
             }
 
-            // Older programs would show a marked ledger's events under other ids. The mark alone is no reason to raise the format.
-            var marksEventIds = Format?.IsKnownToHave(StoreFormats.WithMarkedEventIds) == true;
+            // Event ids get a mark in every store that outlasts its process.
+            var marksEventIds = Format is { HasFormat: true };
 
             // Cancellation only stops the wait: a ledger that was created must still be opened.
             return await CreateAndOpenAsync(ledger with { TimeZone = zone, MarksEventIds = marksEventIds }).WaitAsync(cancellationToken);
@@ -321,26 +313,6 @@ public abstract partial class LedgerService : ILedgerService
             ? await AmbiguityGuard.SubmitAsync(ledger, commands, atomic, preview, cancellationToken)
             : await ledger.SubmitBatchAsync(commands, atomic, preview, cancellationToken);
     }
-
-    private async ValueTask RequireFeatureAsync(StoreFeature feature, CancellationToken cancellationToken)
-    {
-        if (Format is not { } gate)
-        {
-            return;
-        }
-
-        try
-        {
-            await gate.RequireOnceAsync(feature, cancellationToken);
-        }
-        catch (UpgradeIncompleteException e)
-        {
-            throw Naming(feature, e);
-        }
-    }
-
-    private static UpgradeIncompleteException Naming(StoreFeature feature, UpgradeIncompleteException refusal) =>
-        new(refusal.Format, refusal.Processes, refusal.MaxFormat) { Feature = feature.Name };
 
     // Like FindAsync, but treats the ledger directory as not found, because it has no accounts or transactions.
     private ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>

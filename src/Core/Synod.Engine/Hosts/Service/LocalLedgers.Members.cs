@@ -30,11 +30,6 @@ public sealed partial class LocalLedgers
                     RefusalCode.EffectiveInFuture, $"The member list's time, {Timestamp.From(list.Founded)}, is in the future."));
             }
 
-            if (StoreFeature.OfList(list) is { } feature)
-            {
-                await Format.RequireOnceAsync(feature, cancellationToken);
-            }
-
             await _joining.WaitAsync(CancellationToken.None);
             try
             {

@@ -46,14 +46,13 @@ internal static class WebhookSettings
     /// Returns the JSON for the setting that defines a webhook. Delivery begins at the shard positions <paramref name="from"/>. The event
     /// kinds are omitted if the webhook subscribes to all of them.
     /// </summary>
-    public static string Write(Webhook webhook, StoredUrl url, IEnumerable<ulong> from)
+    public static string Write(Webhook webhook, string encryptedUrl, IEnumerable<ulong> from)
     {
         var (prefix, kinds) = webhook.Filter;
         return JsonSerializer.Serialize(
             new Wanted(prefix, kinds == EventKinds.All ? null : kinds, webhook.HasReceipts, [.. from], CloudEvents)
             {
-                EncryptedUrl = url.Encrypted,
-                Url = url.Plain,
+                EncryptedUrl = encryptedUrl,
                 Balances = webhook.Filter.HasBalances,
                 Crosses = webhook.Filter.Crosses?.ToString(CultureInfo.InvariantCulture),
             },
@@ -61,12 +60,8 @@ internal static class WebhookSettings
     }
 
     /// <summary>Returns the JSON for the setting with a webhook's current URL and the creation times of its secrets.</summary>
-    public static string WriteChanges(WebhookState state, StoredUrl url) => JsonSerializer.Serialize(
-        new Changed(state.Created, state.Moves, [.. state.SecretTimes.Select(time => time.Microseconds)])
-        {
-            EncryptedUrl = url.Encrypted,
-            Url = url.Plain,
-        },
+    public static string WriteChanges(WebhookState state, string encryptedUrl) => JsonSerializer.Serialize(
+        new Changed(state.Created, state.Moves, [.. state.SecretTimes.Select(time => time.Microseconds)]) { EncryptedUrl = encryptedUrl },
         Json);
 
     /// <summary>Returns the JSON for the setting with a webhook's delivery progress.</summary>
@@ -176,10 +171,11 @@ internal static class WebhookSettings
 
     private abstract record WithUrl
     {
-        // It comes first, because StoreFormats recognizes a setting of format 12 by its beginning.
+        // It comes first, because a read replica of version 2.0 recognizes a setting of format 12 by its beginning.
         [JsonPropertyOrder(-2), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EncryptedUrl { get; init; }
 
+        // Only read: settings from before format 12 have it.
         [JsonPropertyOrder(-1), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Url { get; init; }
 

@@ -15,7 +15,7 @@ internal sealed class WebhookUrls(LedgerName ledger, StoreCipher? cipher, ulong 
     public static WebhookUrls Undecrypted { get; } = new(default, null);
 
     /// <summary>Returns the stored form of a webhook's URL.</summary>
-    public StoredUrl Encrypt(Webhook webhook) => new(cipher!.Encrypt(webhook.Url, ContextOf(webhook.Name)), Plain: null);
+    public string Encrypt(string webhook, string url) => cipher!.Encrypt(url, ContextOf(webhook));
 
     /// <summary>Returns a webhook's URL; empty if it was encrypted under a signing key that this process lacks.</summary>
     public string Read(string webhook, StoredUrl url) =>

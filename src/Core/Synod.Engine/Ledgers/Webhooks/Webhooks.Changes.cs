@@ -33,8 +33,7 @@ public sealed partial class Webhooks
                     Moves = state.Moves + 1,
                     Progress = new WebhookProgress(state.Progress.Next),
                 };
-                await _requireFormat(StoreFeature.EncryptedUrl, cancellationToken);
-                if (await SaveChangesAsync(shards, settings, moved, urls.Encrypt(moved.Webhook), cancellationToken))
+                if (await SaveChangesAsync(shards, settings, moved, urls.Encrypt(name, url), cancellationToken))
                 {
                     return moved;
                 }
@@ -71,8 +70,9 @@ public sealed partial class Webhooks
                 var made = new Timestamp(Math.Max(Timestamp.From(now).Microseconds, signing[0].Microseconds + 1));
                 var changed = state with { SecretTimes = new([made, .. signing]) };
 
-                // The URL keeps its stored form, so a new secret needs neither a newer store format nor the URL's key.
-                if (await SaveChangesAsync(shards, settings, changed, WebhookSettings.UrlOf(settings, name, urls), cancellationToken))
+                // An encrypted URL is copied as it is, since this process may lack its key.
+                var url = WebhookSettings.UrlOf(settings, name, urls);
+                if (await SaveChangesAsync(shards, settings, changed, url.Encrypted ?? urls.Encrypt(name, url.Plain!), cancellationToken))
                 {
                     return new WebhookCreation(changed, WrittenSecretOf(ledger, changed), null);
                 }
@@ -110,10 +110,10 @@ public sealed partial class Webhooks
 
     /// <summary>Saves a webhook's address and secrets; false if they have changed since the settings were read.</summary>
     private static async ValueTask<bool> SaveChangesAsync(
-        LedgerShards ledger, IReadOnlyList<Setting> read, WebhookState state, StoredUrl url, CancellationToken cancellationToken)
+        LedgerShards ledger, IReadOnlyList<Setting> read, WebhookState state, string encryptedUrl, CancellationToken cancellationToken)
     {
         var name = WebhookSettings.ChangesOf(state.Webhook.Name);
         var after = read.FirstOrDefault(setting => setting.Name == name)?.Position;
-        return await ChangeAsync(ledger, name, WebhookSettings.WriteChanges(state, url), after, cancellationToken) is not null;
+        return await ChangeAsync(ledger, name, WebhookSettings.WriteChanges(state, encryptedUrl), after, cancellationToken) is not null;
     }
 }

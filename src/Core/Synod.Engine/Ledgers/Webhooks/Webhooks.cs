@@ -16,19 +16,17 @@ public sealed partial class Webhooks
     private readonly Func<IEnumerable<Shard>> _ledHere;
     private readonly Func<ShardKey, bool> _leads;
     private readonly ICheckpointSigner _signer;
-    private readonly Func<StoreFeature, CancellationToken, ValueTask> _requireFormat;
 
     internal Webhooks(
         Func<LedgerName, CancellationToken, ValueTask<LedgerShards>> find,
         Func<CancellationToken, ValueTask<IReadOnlyList<LedgerInfo>>> list, Func<IEnumerable<Shard>> ledHere, Func<ShardKey, bool> leads,
-        ICheckpointSigner signer, Func<StoreFeature, CancellationToken, ValueTask> requireFormat)
+        ICheckpointSigner signer)
     {
         _find = find;
         _list = list;
         _ledHere = ledHere;
         _leads = leads;
         _signer = signer;
-        _requireFormat = requireFormat;
     }
 
     /// <summary>The ledgers that have a webhook, and whose first shard this process leads. It reads only this process's memory.</summary>
@@ -116,8 +114,8 @@ public sealed partial class Webhooks
                     return new WebhookCreation(null, null, $"A ledger can have at most {Webhook.MaxPerLedger} webhooks. Delete one first.");
                 }
 
-                await _requireFormat(StoreFeature.EncryptedUrl, cancellationToken);
-                var text = WebhookSettings.Write(webhook, urls.Encrypt(webhook), await shards.EndsAsync(cancellationToken));
+                var url = urls.Encrypt(webhook.Name, webhook.Url);
+                var text = WebhookSettings.Write(webhook, url, await shards.EndsAsync(cancellationToken));
                 isNew = await ChangeAsync(shards, WebhookSettings.NameOf(webhook.Name), text, null, cancellationToken) is not null;
             }
         });

@@ -292,10 +292,9 @@ internal sealed partial class PaxosRole
 
         // Raise the store format before any acceptor has the block. Otherwise an older version could open the store and find entries that
         // it cannot read.
-        if (pending.Draft.StoreFormat > _storeFormat && _ports.Format is { } format)
+        if (pending.Draft.Feature is { } feature && _ports.Format is { } gate)
         {
-            await format.RaiseAsync(new StoreFeature(pending.Draft.StoreFormat, pending.Draft.DescribeFormat()), cancellationToken);
-            _storeFormat = pending.Draft.StoreFormat;
+            await gate.RaiseAsync(feature.In(Key), cancellationToken);
         }
 
         await _proposer.ProposeAsync(await pending.SealAsync(), cancellationToken);

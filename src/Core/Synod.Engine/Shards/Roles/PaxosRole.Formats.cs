@@ -51,7 +51,7 @@ internal sealed partial class PaxosRole
             }
             else
             {
-                await gate.RequireOnceAsync(feature with { Name = $"{feature.Name} in {Key}" }, cancellationToken);
+                await gate.RequireOnceAsync(feature.In(Key), cancellationToken);
             }
 
             return null;

@@ -67,9 +67,6 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     // The number of entries at which a snapshot was started for the pending request to fall asleep; null if none was started.
     private ulong? _sleepSnapshotTreeSize;
 
-    // The store format that the store is known to have at least. It saves raising the format again for each block.
-    private int _storeFormat = StoreFormats.OldestWritten;
-
     public WitnessCollector? Witnesses { get; } = parts.Ports.Witnesses is { } port ? new(parts.Reads, port, parts.Log) : null;
 
     public IEnumerable<Trouble> Troubles => Witnesses?.Troubles ?? [];

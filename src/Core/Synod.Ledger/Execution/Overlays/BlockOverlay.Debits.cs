@@ -96,7 +96,7 @@ internal sealed partial class BlockOverlay
     }
 
     /// <summary>True if a limit has not warned yet, or if releases have since taken its use below the threshold.</summary>
-    private bool MayWarnAfter(LimitCounter before) => !before.HasWarned || (!before.IsAtThreshold && Allows(StoreFeature.RepeatedWarning));
+    private static bool MayWarnAfter(LimitCounter before) => !before.HasWarned || !before.IsAtThreshold;
 
     /// <summary>Begins the weeks and anniversary months that are not running. Only a leader's trial can; elsewhere it is false.</summary>
     private bool TryBeginOwnPeriods(StagedLimits staged, AccountId id, LimitCounter[] counters)

@@ -9,10 +9,6 @@ internal sealed partial class BlockOverlay
     /// <summary>The newest feature that the staged entry uses; null for none.</summary>
     public StoreFeature? StagedFeature { get; private set; }
 
-    /// <summary>True if the block may use a feature.</summary>
-    public bool Allows(StoreFeature feature) =>
-        feature.Format <= MaxFormat && (Members is null || feature.Format <= StoreFormats.OfConsortiumRules);
-
     /// <summary>Notes that the staged entry uses a feature. Returns the given refusal if its format is too high, or null.</summary>
     /// <param name="feature">The feature.</param>
     /// <param name="olderRefusal">
@@ -20,7 +16,7 @@ internal sealed partial class BlockOverlay
     /// </param>
     private Refusal? Use(StoreFeature feature, Refusal olderRefusal)
     {
-        if (!Allows(feature))
+        if (feature.Format > MaxFormat || (Members is not null && feature.Format > StoreFormats.OfConsortiumRules))
         {
             return olderRefusal;
         }

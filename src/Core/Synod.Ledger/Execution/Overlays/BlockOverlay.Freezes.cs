@@ -20,10 +20,6 @@ internal sealed partial class BlockOverlay
     private bool IsFrozen(AccountSide side) =>
         Accounts.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(Settings.FreezeNotes, side);
 
-    /// <summary>The refusal of a client's post, capture or void of a due reservation; null if a freeze holds that back.</summary>
-    private Refusal? RefusalOfOverdue(Reservation due, Refusal otherwise) =>
-        MustEnd(due) ? otherwise : Use(StoreFeature.EndedOverdue, StoreFeature.BeyondMaxFormat);
-
     private void ToggleFreeze(AccountId id)
     {
         // A transaction with pastFreeze opens an account and freezes it again, which must not cost a pass over its reservations.

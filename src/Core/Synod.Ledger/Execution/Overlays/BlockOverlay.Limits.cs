@@ -119,7 +119,7 @@ internal sealed partial class BlockOverlay
 
         StageCounter(id, counter with { HasWarned = true });
         StagedLimits!.Warnings.AddRange(_dueWarnings?.Where(due => due != entry) ?? []);
-        return counter.HasWarned ? Use(StoreFeature.RepeatedWarning, StoreFeature.BeyondMaxFormat) : null;
+        return null;
     }
 
     private void StageCounter(AccountId id, LimitCounter changed)

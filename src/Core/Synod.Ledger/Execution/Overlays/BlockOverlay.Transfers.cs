@@ -221,9 +221,9 @@ internal sealed partial class BlockOverlay
             return Refusals.NotPending(capture.Reservation);
         }
 
-        if (reservation.IsDue(time) && RefusalOfOverdue(reservation, Refusals.AlreadyExpired(capture.Reservation)) is { } overdue)
+        if (MustEnd(reservation))
         {
-            return overdue;
+            return Refusals.AlreadyExpired(capture.Reservation);
         }
 
         var left = reservation.Transfers;
@@ -344,8 +344,8 @@ internal sealed partial class BlockOverlay
             return null;
         }
 
-        var posted = Refusals.AlreadyPosted(entry.Id);
-        return entry is PendingExpired ? posted : RefusalOfOverdue(due, posted);
+        // A client may end a scheduled payment that a freeze holds back.
+        return entry is PendingExpired || MustEnd(due) ? Refusals.AlreadyPosted(entry.Id) : null;
     }
 
     /// <summary>Releases the pending amount and posts the given one. Accounts of other shards are skipped.</summary>

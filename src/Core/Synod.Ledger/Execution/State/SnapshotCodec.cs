@@ -166,7 +166,7 @@ public static partial class SnapshotCodec
         return state;
     }
 
-    // The versions above 9 are valid only for a state that needs them. Version 1.10 would drop any other, and replay the whole chain.
+    // The versions above 9 are valid only for a state that needs them. A reader drops any other, and replays the whole chain.
     private static byte VersionOf(StateCopy state)
     {
         if (state.Ledgers.Any(ledger => ledger.Entry.MarksEventIds))
