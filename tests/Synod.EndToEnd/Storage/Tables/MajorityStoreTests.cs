@@ -283,21 +283,36 @@ public sealed class MajorityStoreTests : IDisposable
         Assert.Contains("A restore needs every acceptor. Acceptor 2", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_creation_may_be_interrupted_after_each_write()
+    [Theory]
+    [InlineData("abc", "bc")]
+    [InlineData("aab", "a")]
+    [InlineData("aba", "a")]
+    public async Task A_creation_may_be_interrupted_after_each_write(string given, string majority)
     {
         for (var writes = 0; writes < 6; writes++)
         {
             using var accounts = new SixAccounts();
             accounts.AllowWrites(writes);
-            await Assert.ThrowsAsync<TableStoreException>(() => accounts.OpenAsync());
+            await Assert.ThrowsAsync<TableStoreException>(() => accounts.OpenAsync(given));
             accounts.AllowWrites(int.MaxValue);
 
-            var store = await accounts.OpenAsync();
+            var store = await accounts.OpenAsync(given);
 
             Assert.Empty(store.Warnings);
-            Assert.Equal(store.StoreId, (await accounts.OpenAsync("bc")).StoreId);
+            Assert.Equal(store.StoreId, (await accounts.OpenAsync(majority)).StoreId);
         }
+    }
+
+    [Theory]
+    [InlineData("abc", "acb")]
+    [InlineData("aba", "a")]
+    public async Task An_interrupted_creation_is_not_finished_in_other_accounts(string given, string other)
+    {
+        _accounts.AllowWrites(2);
+        await Assert.ThrowsAsync<TableStoreException>(() => _accounts.OpenAsync(given));
+        _accounts.AllowWrites(int.MaxValue);
+
+        await RefusedAsync("in the same order", other);
     }
 
     private async Task RefusedAsync(string words, string letters = "abc") => Assert.Contains(

@@ -72,7 +72,7 @@ internal sealed class StoreOpening(
         }
     }
 
-    private static bool IsInOneAccount(StoreRow row) => row.AddressOf(1) == row.AddressOf(row.Acceptors);
+    private static bool IsInOneAccount(StoreRow row) => row.KnownAddresses.DistinctBy(one => one.Address).Count() == 1;
 
     private static string Hash(ICheckpointSigner signer) => Hash(signer.PublicKey);
 
@@ -165,7 +165,7 @@ internal sealed class StoreOpening(
 
         // An interrupted creation must be finished with the connections in their original order. Otherwise one acceptor would get a row in
         // two table services.
-        if (first is { Complete: false, Mode: StoreMode.Majority } && !search.IsInOrder(first) && !IsInOneAccount(first))
+        if (first is { Complete: false, Mode: StoreMode.Majority } && !HasOriginalOrder(search, first))
         {
             throw new TableStoreException(
                 $"The creation of the store was interrupted. Give all its {search.Words.Service}s, in the same order.");
@@ -179,6 +179,10 @@ internal sealed class StoreOpening(
                 + $"and the store's is {first.SigningKey}. Give the store's own key.");
         }
     }
+
+    // The rows that exist so far cannot show the order if a table service is given for several acceptors. The recorded addresses can.
+    private bool HasOriginalOrder(StoreSearch search, StoreRow first) => search.IsInOrder(first) || IsInOneAccount(first)
+        || first.KnownAddresses.All(one => one.Address == StoreTables.With(services, one.Acceptor).ToString());
 
     private async Task FinishAsync(StoreRow first, CancellationToken cancellationToken)
     {
