@@ -14,6 +14,16 @@ internal sealed class CopiedMembership(DecidedMembership decided, StoreMembers c
     // This silo's row as it last wrote it; null while the list does not have it as living.
     private volatile MemberRow? _own;
 
+    /// <summary>Makes it a silo's membership table.</summary>
+    public static void AddTo(IServiceCollection services, StoreMembers members, string cluster, TimeProvider clock)
+    {
+        // The copies have the signs of life.
+        var noSigns = Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(new Dictionary<string, TimeSpan>());
+        services.AddSingleton<IMembershipTable>(silo => new CopiedMembership(
+            DecidedMembership.Create(silo, members.List, _ => noSigns, directory: null, clock), members, cluster,
+            silo.GetRequiredService<ILocalSiloDetails>().SiloAddress, clock));
+    }
+
     // The store has one list, and Orleans refuses connections between clusters.
     public async Task InitializeMembershipTable(bool tryInitTableVersion)
     {

@@ -91,11 +91,7 @@ internal sealed class TableCluster(SiloStore store, SharedTables tables, string 
             members.AlsoCopyTo(further);
         }
 
-        // The copies have the signs of life.
-        var noSigns = Task.FromResult<IReadOnlyDictionary<string, TimeSpan>>(new Dictionary<string, TimeSpan>());
-        silo.Services.AddSingleton<IMembershipTable>(services => new CopiedMembership(
-            DecidedMembership.Create(services, members.List, _ => noSigns, directory: null, clock), members, options.ClusterId,
-            services.GetRequiredService<ILocalSiloDetails>().SiloAddress, clock));
+        CopiedMembership.AddTo(silo.Services, members, options.ClusterId, clock);
         DecidedMembership.Configure(silo, probeTimeout);
     }
 }

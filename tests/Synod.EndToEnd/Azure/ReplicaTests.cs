@@ -114,20 +114,28 @@ public sealed class ReplicaTests
         Assert.Contains(message, run.Error, StringComparison.Ordinal);
     }
 
-    [FactIf(Has.Azurite)]
+    [TheoryIf(Has.Azurite)]
     [Trait("Tier", "Long")]
-    public async Task A_silo_whose_home_is_gone_ends_within_thirty_seconds_of_SIGTERM()
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_silo_whose_tables_are_gone_ends_within_thirty_seconds_of_SIGTERM(bool hasHome)
     {
         using var scratch = new Scratch();
         await using var silo = await StartAndLoseTablesAsync();
 
         Assert.Equal(0, await silo.StopAsync().WaitAsync(TimeSpan.FromSeconds(30)));
-        Assert.Contains("could not leave the cluster in time", silo.Output, StringComparison.Ordinal);
+
+        // Without a home, the silo gives up each write to the list of silos, so it may be done in time.
+        Assert.Matches(hasHome ? "could not leave the cluster in time" : "could not leave the cluster in time|Stopped", silo.Output);
 
         async Task<SiloProcess> StartAndLoseTablesAsync()
         {
             await using var azurite = await AzuriteServer.StartAsync();
-            await HomeStore.CreateAsync([azurite.ConnectionString], scratch["signing.key"]);
+            if (hasHome)
+            {
+                await HomeStore.CreateAsync([azurite.ConnectionString], scratch["signing.key"]);
+            }
+
             var started = await SiloProcess.StartAsync(azurite.ConnectionString, scratch["signing.key"], "--data", scratch.Data);
             await BankImport.CreateLedgerAsync(started.Url);
             return started;

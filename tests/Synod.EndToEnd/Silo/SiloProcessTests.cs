@@ -6,6 +6,8 @@ using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using Synod.Cli;
 using Synod.Engine.Ports;
+using Synod.Hosting;
+using Synod.Storage.Tables;
 
 namespace Synod.Silo.Tests;
 
@@ -14,6 +16,8 @@ namespace Synod.Silo.Tests;
 public sealed class SiloProcessTests : IAsyncLifetime
 {
     private const string Payments = "200";
+    private const string NameOfVersion2 = "synod-5-2.0.0-00000000000000000000000000000000";
+
     private TableServer _tables = null!;
 
     public async Task InitializeAsync() => _tables = await TableServer.StartAsync();
@@ -164,14 +168,15 @@ public sealed class SiloProcessTests : IAsyncLifetime
     }
 
     [TheoryIf(Has.Azurite)]
-    [InlineData("Silo_7c1f0", "an earlier version (silo protocol 1)")]
-    [InlineData("synod-4-1.10.0-00000000000000000000000000000000", "version 1.10.0 (silo protocol 4)")]
-    [InlineData("synod-99-9.0.0-00000000000000000000000000000000", "version 9.0.0 (silo protocol 99)")]
-    public async Task A_silo_does_not_join_one_of_another_version_and_names_both(string name, string version)
+    [InlineData(true, "Silo_7c1f0", "an earlier version (silo protocol 1)")]
+    [InlineData(true, NameOfVersion2, "version 2.0.0 (silo protocol 5)")]
+    [InlineData(false, NameOfVersion2, "version 2.0.0 (silo protocol 5)")]
+    [InlineData(false, "synod-99-9.0.0-00000000000000000000000000000000", "version 9.0.0 (silo protocol 99)")]
+    public async Task A_silo_does_not_join_one_of_another_version_and_names_both(bool hasHome, string name, string version)
     {
         using var scratch = new Scratch();
-        await HomeStore.CreateAsync([_tables.ConnectionString], scratch["signing.key"]);
-        using var other = await StartOtherAsync(name);
+        using var other = BuildOther(await CreateStoreAsync(scratch, hasHome), name);
+        await other.StartAsync();
 
         var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => StartSiloAsync(scratch));
 
@@ -180,12 +185,13 @@ public sealed class SiloProcessTests : IAsyncLifetime
         Assert.Contains("needs a full stop", refused.Message, StringComparison.Ordinal);
     }
 
-    [FactIf(Has.Azurite)]
-    public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining()
+    [TheoryIf(Has.Azurite)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_killed_silo_of_another_version_keeps_no_silo_from_joining(bool hasHome)
     {
         using var scratch = new Scratch();
-        await HomeStore.CreateAsync([_tables.ConnectionString], scratch["signing.key"]);
-        using var other = BuildOther("unused");
+        using var other = BuildOther(await CreateStoreAsync(scratch, hasHome), "unused");
         var table = other.Services.GetRequiredService<IMembershipTable>();
         await table.InitializeMembershipTableAsync(tryInitTableVersion: true, default);
 
@@ -194,7 +200,7 @@ public sealed class SiloProcessTests : IAsyncLifetime
         var killed = new MembershipEntry
         {
             SiloAddress = SiloAddress.New(IPAddress.Loopback, int.Parse(Ports.Free(), CultureInfo.InvariantCulture), 1),
-            SiloName = "synod-4-1.10.0-00000000000000000000000000000000",
+            SiloName = NameOfVersion2,
             HostName = "localhost",
             Status = SiloStatus.Active,
             StartTime = alive,
@@ -208,26 +214,38 @@ public sealed class SiloProcessTests : IAsyncLifetime
         Assert.Contains(members, member => member.Status == SiloStatus.Active && member.SiloName != killed.SiloName);
     }
 
-    /// <summary>Starts a silo that has nothing in common with ours but the list of silos in a home.</summary>
-    private async Task<IHost> StartOtherAsync(string name)
-    {
-        var host = BuildOther(name);
-        await host.StartAsync();
-        return host;
-    }
-
-    private IHost BuildOther(string name) => new HostBuilder().UseOrleans(silo => silo
-        .UseAzureStorageClustering(members =>
-        {
-            members.TableServiceClient = new TableServiceClient(_tables.ConnectionString);
-            members.TableName = "SynodMembers";
-        })
+    /// <summary>Builds a silo that has nothing in common with ours but the store's list of silos.</summary>
+    private static IHost BuildOther(SharedTables store, string name) => new HostBuilder().UseOrleans(silo => UseListOf(silo, store)
         .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = ("synod", "synod"))
         .Configure<ClusterMembershipOptions>(members => members.IAmAliveTablePublishTimeout = TimeSpan.FromSeconds(2))
         .Configure<global::Orleans.Configuration.SiloOptions>(options => options.SiloName = name)
         .ConfigureEndpoints(
             IPAddress.Loopback, int.Parse(Ports.Free(), CultureInfo.InvariantCulture),
             int.Parse(Ports.Free(), CultureInfo.InvariantCulture))).Build();
+
+    private static ISiloBuilder UseListOf(ISiloBuilder silo, SharedTables store)
+    {
+        if (store.Members is { } members)
+        {
+            CopiedMembership.AddTo(silo.Services, members, "synod", TimeProvider.System);
+            return silo;
+        }
+
+        return silo.UseAzureStorageClustering(table =>
+        {
+            table.TableServiceClient = new TableServiceClient(store.Home);
+            table.TableName = MemberRow.TableName;
+        });
+    }
+
+    private async Task<SharedTables> CreateStoreAsync(Scratch scratch, bool hasHome)
+    {
+        using var signer = SigningKeyFile.Open(scratch["signing.key"], storeIsNew: true);
+        string[] connections = [_tables.ConnectionString];
+        return await (hasHome
+            ? HomeStore.OpenAsync(_tables.Backend, connections, _ => signer, TimeProvider.System)
+            : SharedTables.OpenOrCreateAsync(_tables.Backend, connections, null, null, null, _ => signer, TimeProvider.System, default));
+    }
 
     private Task<SiloProcess> StartSiloAsync(Scratch scratch, params string[] options) =>
         SiloProcess.StartAsync(_tables.ConnectionString, scratch["signing.key"], options);

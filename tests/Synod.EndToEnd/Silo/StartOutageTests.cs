@@ -20,13 +20,19 @@ public sealed class StartOutageTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [FactIf(Has.Azurite)]
-    public async Task A_silo_joins_although_each_request_fails_at_first_once_it_asks_its_home_for_the_list_of_silos()
+    [TheoryIf(Has.Azurite)]
+    [InlineData(false, "_slot_synod_101_")]
+    [InlineData(true, "SynodMembers")]
+    public async Task A_silo_joins_although_each_request_fails_at_first_once_it_asks_for_the_list_of_silos(bool hasHome, string list)
     {
         var azurite = await SharedAzurite.NewTablesAsync();
-        await HomeStore.CreateAsync([azurite.ConnectionString], _scratch["signing.key"]);
+        if (hasHome)
+        {
+            await HomeStore.CreateAsync([azurite.ConnectionString], _scratch["signing.key"]);
+        }
+
         await using var proxy = new TablesProxy(azurite.Endpoint);
-        proxy.IsBusy = (method, target, body) => (!_tries.IsEmpty || Names(body, "SynodMembers")) && FailsAtFirst(method, target, body);
+        proxy.IsBusy = (method, target, body) => (!_tries.IsEmpty || Names(target + body, list)) && FailsAtFirst(method, target, body);
         var options = new SiloOptions([await proxy.StartAsync(azurite.ConnectionString)], _scratch["signing.key"], "http://127.0.0.1:0")
         {
             Data = _scratch["index"],
@@ -37,7 +43,7 @@ public sealed class StartOutageTests : IDisposable
 
         await using var silo = await SynodSilo.StartAsync(options, TextWriter.Null, default);
 
-        Assert.Contains(_tries, request => Names(request.Key, "SynodMembers") && request.Value > Failures);
+        Assert.Contains(_tries, request => Names(request.Key, list) && request.Value > Failures);
         proxy.IsBusy = (_, _, _) => false;
         using var http = new HttpClient { BaseAddress = new Uri(silo.Addresses.Single()) };
         await Eventually.TrueAsync(async () =>
@@ -82,7 +88,7 @@ public sealed class StartOutageTests : IDisposable
         }
     }
 
-    private static bool Names(string text, string table) => text.Contains(table, StringComparison.Ordinal);
+    private static bool Names(string text, string name) => text.Contains(name, StringComparison.Ordinal);
 
     private static bool CreatesTable(string target) => target.Contains("/Tables", StringComparison.Ordinal);
 
