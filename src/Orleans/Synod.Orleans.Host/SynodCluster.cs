@@ -46,7 +46,6 @@ internal static class SynodCluster
         silo.AddSynodLedger(kind.SiloStore, access).UseShardOptions(_ => new ShardOptions(options));
         if (options.Program is SiloProgram.Application { Grains.Count: > 0 })
         {
-            // Not dedicated, since the old grain types "ledger" and "directory" are those of an application's classes with these names.
             silo.GuardManagementGrain();
         }
         else

@@ -88,8 +88,6 @@ public static class SynodTestClusterKeys
 
         var may = Parse(permissions);
         var views = KeysOf(silos);
-
-        // A store in memory declares no format, so there is none to raise.
         var (_, secret) = await views[0].CreateAsync(name, may, rate: null, expiresAt: null, CancellationToken.None);
         await Task.WhenAll(views.Select(view => view.RefreshAsync(CancellationToken.None)));
         return secret;

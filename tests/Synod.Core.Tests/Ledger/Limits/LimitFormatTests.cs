@@ -36,7 +36,7 @@ public class LimitFormatTests
     }
 
     [Fact]
-    public void Kinds_38_to_41_have_the_documented_bytes_and_need_format_11()
+    public void Kinds_38_to_41_have_the_documented_bytes()
     {
         const string One = "0000000000000001";
         var a = Make.Account("a");
