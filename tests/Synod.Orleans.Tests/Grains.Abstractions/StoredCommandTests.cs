@@ -27,7 +27,7 @@ public class StoredCommandTests
             empty with { TransfersPastLimits = Transfers, Granting = new([], Expiries) },
         ];
 
-        Assert.All(stored, one => Assert.Equal(Transfers, _commands.ConvertFromSurrogate(one).Transfers));
+        Assert.All(stored, one => Assert.Equal(Transfers, _commands.FromSurrogate(one).Transfers));
     }
 
     [Theory]
@@ -43,7 +43,7 @@ public class StoredCommandTests
             PastLimits = pastLimits,
         };
 
-        var read = _commands.ConvertFromSurrogate(_commands.ConvertToSurrogate(submit));
+        var read = _commands.FromSurrogate(_commands.ToSurrogate(submit));
 
         Assert.Equal(Transfers, read.Transfers);
         Assert.Equal(Expiries, read.Expiries);
@@ -53,11 +53,11 @@ public class StoredCommandTests
     [Fact]
     public void A_reversal_past_limits_keeps_its_amounts()
     {
-        var written = _commands.ConvertToSurrogate(new ReverseTransaction(Id, Other) { Amounts = [new(3)], PastLimits = true });
+        var written = _commands.ToSurrogate(new ReverseTransaction(Id, Other) { Amounts = [new(3)], PastLimits = true });
 
-        Assert.Equal([new Amount(3)], _commands.ConvertFromSurrogate(written).Amounts);
-        Assert.Equal([new Amount(3)], _commands.ConvertFromSurrogate(written with { Amounts = [] }).Amounts);
-        Assert.Null(_commands.ConvertFromSurrogate(written with { Amounts = [], AmountsPastLimits = null }).Amounts);
+        Assert.Equal([new Amount(3)], _commands.FromSurrogate(written).Amounts);
+        Assert.Equal([new Amount(3)], _commands.FromSurrogate(written with { Amounts = [] }).Amounts);
+        Assert.Null(_commands.FromSurrogate(written with { Amounts = [], AmountsPastLimits = null }).Amounts);
     }
 
     [Fact]
@@ -67,9 +67,9 @@ public class StoredCommandTests
         var change = new ChangeAccount(Ada, 3) { Overdraft = all.Overdraft, Status = all.Status, DebitLimits = Limits };
         var empty = new ChangeAccountSurrogate { Id = Ada, Revision = 3 };
         ChangeAccountSurrogate[] stored =
-            [empty with { Limiting = all }, empty with { Extended = all }, _commands.ConvertToSurrogate(change)];
+            [empty with { Limiting = all }, empty with { Extended = all }, _commands.ToSurrogate(change)];
 
-        Assert.All(stored.Select(one => _commands.ConvertFromSurrogate(one)), read =>
+        Assert.All(stored.Select(one => _commands.FromSurrogate(one)), read =>
         {
             Assert.Equal(Limits, read.DebitLimits);
             Assert.Equal(change, read with { DebitLimits = Limits });
@@ -81,6 +81,6 @@ public class StoredCommandTests
     {
         var stored = new ChartRuleSurrogate { Accounts = "", DebitLimits = Limits, LimitedAccounts = "a:*" };
 
-        Assert.Equal("a:*", new ChartConverters().ConvertFromSurrogate(stored).Accounts);
+        Assert.Equal("a:*", new ChartConverters().FromSurrogate(stored).Accounts);
     }
 }

@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.Chart")]
@@ -16,46 +18,34 @@ internal record struct ChartViewSurrogate(Chart Chart, bool IsComplete, ChartDec
 [GenerateSerializer, Immutable, Alias("synod.ChartRule")]
 internal record struct ChartRuleSurrogate(
     string Accounts, Asset? Asset, NormalSide? NormalSide, Overdraft? Overdraft, string[]? With, DebitLimit[]? DebitLimits,
-    string? LimitedAccounts);
+    [property: MapperIgnore] string? LimitedAccounts);
 
-[RegisterConverter]
-internal sealed class ChartConverters :
+[RegisterConverter, Mapper]
+internal sealed partial class ChartConverters :
     IConverter<Chart, ChartSurrogate>,
-    IConverter<SetChart, SetChartSurrogate>,
-    IConverter<ChartDeclaration, ChartDeclarationSurrogate>,
-    IConverter<ChartView, ChartViewSurrogate>,
-    IConverter<ChartRule, ChartRuleSurrogate>
+    IGeneratedConverter<SetChart, SetChartSurrogate>,
+    IGeneratedConverter<ChartDeclaration, ChartDeclarationSurrogate>,
+    IGeneratedConverter<ChartView, ChartViewSurrogate>,
+    IGeneratedConverter<ChartRule, ChartRuleSurrogate>
 {
     public Chart ConvertFromSurrogate(in ChartSurrogate surrogate) =>
         Chart.TryParse(surrogate.Text, out var chart) ? chart : throw new FormatException("The text is not a chart of accounts.");
 
     public ChartSurrogate ConvertToSurrogate(in Chart value) => new(value.Text);
 
-    public SetChart ConvertFromSurrogate(in SetChartSurrogate surrogate) => new(surrogate.Chart) { Declaration = surrogate.Declaration };
+    public partial SetChart FromSurrogate(SetChartSurrogate surrogate);
+    public partial SetChartSurrogate ToSurrogate(SetChart value);
 
-    public SetChartSurrogate ConvertToSurrogate(in SetChart value) => new(value.Chart, value.Declaration);
+    public partial ChartDeclaration FromSurrogate(ChartDeclarationSurrogate surrogate);
+    public partial ChartDeclarationSurrogate ToSurrogate(ChartDeclaration value);
 
-    public ChartDeclaration ConvertFromSurrogate(in ChartDeclarationSurrogate surrogate) =>
-        new(surrogate.Version, surrogate.Fingerprint) { AllowsEdits = surrogate.AllowsEdits, Replaces = surrogate.Replaces };
+    public partial ChartView FromSurrogate(ChartViewSurrogate surrogate);
+    public partial ChartViewSurrogate ToSurrogate(ChartView value);
 
-    public ChartDeclarationSurrogate ConvertToSurrogate(in ChartDeclaration value) =>
-        new(value.Version, value.Fingerprint, value.AllowsEdits, [.. value.Replaces]);
+    public ChartRule FromSurrogate(ChartRuleSurrogate surrogate) =>
+        Map(surrogate with { Accounts = surrogate.LimitedAccounts ?? surrogate.Accounts });
 
-    public ChartView ConvertFromSurrogate(in ChartViewSurrogate surrogate) =>
-        new(surrogate.Chart, surrogate.IsComplete) { Declaration = surrogate.Declaration };
+    private partial ChartRule Map(ChartRuleSurrogate surrogate);
 
-    public ChartViewSurrogate ConvertToSurrogate(in ChartView value) => new(value.Chart, value.IsComplete, value.Declaration);
-
-    public ChartRule ConvertFromSurrogate(in ChartRuleSurrogate surrogate) => new(surrogate.LimitedAccounts ?? surrogate.Accounts)
-    {
-        Asset = surrogate.Asset,
-        NormalSide = surrogate.NormalSide,
-        Overdraft = surrogate.Overdraft,
-        With = surrogate.With,
-        DebitLimits = surrogate.DebitLimits,
-    };
-
-    public ChartRuleSurrogate ConvertToSurrogate(in ChartRule value) => new(
-        value.Accounts, value.Asset, value.NormalSide, value.Overdraft, value.With?.ToArray(), value.DebitLimits?.ToArray(),
-        LimitedAccounts: null);
+    public partial ChartRuleSurrogate ToSurrogate(ChartRule value);
 }

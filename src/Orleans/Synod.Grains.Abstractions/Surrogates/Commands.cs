@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.OpenAccount")]
@@ -10,9 +12,10 @@ internal record struct OpenAccountSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
-    bool PastOverdraft, Formula[]? Formulas, ulong[]? Unused, Amount? Total, Bound[]? Bounds, GrantingTransfers? Granting,
-    TransactionId? Replaces, Transfer[]? Successor, bool PastFreeze, Amount[]? IfRemaining, Transfer[]? ConditionalSuccessor,
-    Transfer[]? TransfersPastLimits, NewestLeg[]? CheckedLegs);
+    bool PastOverdraft, Formula[]? Formulas, [property: MapperIgnore] ulong[]? Unused, Amount? Total, Bound[]? Bounds,
+    [property: MapperIgnore] GrantingTransfers? Granting, TransactionId? Replaces, [property: MapperIgnore] Transfer[]? Successor,
+    bool PastFreeze, Amount[]? IfRemaining, [property: MapperIgnore] Transfer[]? ConditionalSuccessor,
+    [property: MapperIgnore] Transfer[]? TransfersPastLimits, NewestLeg[]? CheckedLegs);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -38,7 +41,8 @@ internal record struct VoidPendingSurrogate(TransactionId Id);
 [GenerateSerializer, Immutable, Alias("synod.ReverseTransaction")]
 internal record struct ReverseTransactionSurrogate(
     TransactionId Id, TransactionId Reverses, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt, Amount[]? Amounts,
-    bool PastOverdraft, PendingTerms? Pending, bool IsRest, bool PastFreeze, bool PastLimits, Amount[]? AmountsPastLimits);
+    bool PastOverdraft, PendingTerms? Pending, bool IsRest, bool PastFreeze, bool PastLimits,
+    [property: MapperIgnore] Amount[]? AmountsPastLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.CreateLedger")]
 internal record struct CreateLedgerSurrogate(LedgerName Name, int Shards, string? TimeZone, int? Together, bool MarksEventIds);
@@ -52,150 +56,124 @@ internal record struct StateClosedBalanceSurrogate(AccountId Id, Timestamp Befor
 // Grain state of 1.10 and earlier may have all changes only in Limiting, or only in Extended, which is no longer written.
 [GenerateSerializer, Immutable, Alias("synod.ChangeAccount")]
 internal record struct ChangeAccountSurrogate(
-    AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, LimitingChange? Limiting,
-    LimitingChange? Extended, LimitPeriod[]? RemoveLimits);
+    AccountId Id, int? Revision, Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata,
+    [property: MapperIgnore] LimitingChange? Limiting, [property: MapperIgnore] LimitingChange? Extended, LimitPeriod[]? RemoveLimits);
 
 [GenerateSerializer, Immutable, Alias("synod.CapturePending")]
 internal record struct CapturePendingSurrogate(
     TransactionId Id, TransactionId Reservation, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total);
 
-[RegisterConverter]
-internal sealed class CommandConverters :
-    IConverter<OpenAccount, OpenAccountSurrogate>,
-    IConverter<ChangeAccount, ChangeAccountSurrogate>,
-    IConverter<SubmitTransaction, SubmitTransactionSurrogate>,
-    IConverter<Bound, BoundSurrogate>,
-    IConverter<Formula, FormulaSurrogate>,
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class CommandConverters :
+    IGeneratedConverter<OpenAccount, OpenAccountSurrogate>,
+    IGeneratedConverter<ChangeAccount, ChangeAccountSurrogate>,
+    IGeneratedConverter<SubmitTransaction, SubmitTransactionSurrogate>,
+    IGeneratedConverter<Bound, BoundSurrogate>,
+    IGeneratedConverter<Formula, FormulaSurrogate>,
     IConverter<TransactionBatch, TransactionBatchSurrogate>,
-    IConverter<PostPending, PostPendingSurrogate>,
-    IConverter<CapturePending, CapturePendingSurrogate>,
-    IConverter<VoidPending, VoidPendingSurrogate>,
-    IConverter<ReverseTransaction, ReverseTransactionSurrogate>,
-    IConverter<CreateLedger, CreateLedgerSurrogate>,
-    IConverter<StateBalance, StateBalanceSurrogate>,
-    IConverter<StateClosedBalance, StateClosedBalanceSurrogate>
+    IGeneratedConverter<PostPending, PostPendingSurrogate>,
+    IGeneratedConverter<CapturePending, CapturePendingSurrogate>,
+    IGeneratedConverter<VoidPending, VoidPendingSurrogate>,
+    IGeneratedConverter<ReverseTransaction, ReverseTransactionSurrogate>,
+    IGeneratedConverter<CreateLedger, CreateLedgerSurrogate>,
+    IGeneratedConverter<StateBalance, StateBalanceSurrogate>,
+    IGeneratedConverter<StateClosedBalance, StateClosedBalanceSurrogate>
 {
-    public OpenAccount ConvertFromSurrogate(in OpenAccountSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Asset, surrogate.NormalSide, surrogate.Overdraft, surrogate.Metadata);
+    public partial OpenAccount FromSurrogate(OpenAccountSurrogate surrogate);
+    public partial OpenAccountSurrogate ToSurrogate(OpenAccount value);
 
-    public OpenAccountSurrogate ConvertToSurrogate(in OpenAccount value) =>
-        new(value.Id, value.Asset, value.NormalSide, value.Overdraft, value.Metadata);
-
-    public ChangeAccount ConvertFromSurrogate(in ChangeAccountSurrogate surrogate)
+    public ChangeAccount FromSurrogate(ChangeAccountSurrogate surrogate)
     {
         var limiting = surrogate.Extended ?? surrogate.Limiting;
-        return new(surrogate.Id, surrogate.Revision)
+        var merged = surrogate with
         {
             Overdraft = limiting?.Overdraft ?? surrogate.Overdraft,
             Status = limiting?.Status ?? surrogate.Status,
             Metadata = limiting?.Metadata ?? surrogate.Metadata,
-            DebitLimits = limiting?.DebitLimits,
-            RemoveLimits = surrogate.RemoveLimits,
-            ThisPeriod = limiting?.ThisPeriod,
         };
+        return Map(merged, limiting?.DebitLimits, limiting?.ThisPeriod);
     }
 
-    public ChangeAccountSurrogate ConvertToSurrogate(in ChangeAccount value) => new(
+    private partial ChangeAccount Map(ChangeAccountSurrogate surrogate, DebitLimit[]? debitLimits, PeriodChange? thisPeriod);
+
+    public ChangeAccountSurrogate ToSurrogate(ChangeAccount value) => new(
         value.Id, value.Revision, value.Overdraft, value.Status, value.Metadata,
         new LimitingChange(Overdraft: null, Status: null, Metadata: null, value.DebitLimits?.ToArray(), value.ThisPeriod), Extended: null,
         value.RemoveLimits?.ToArray());
 
-    public SubmitTransaction ConvertFromSurrogate(in SubmitTransactionSurrogate surrogate) =>
-        new(surrogate.Id, TransfersOf(surrogate), surrogate.Pending, surrogate.Metadata, surrogate.Reference)
-        {
-            EffectiveAt = surrogate.EffectiveAt,
-            PastOverdraft = surrogate.PastOverdraft,
-            Formulas = surrogate.Formulas is { } formulas ? new ValueList<Formula>(formulas) : null,
-            CheckedLegs = surrogate.CheckedLegs is { } legs ? new ValueList<NewestLeg>(legs) : null,
-            Total = surrogate.Total,
-            Bounds = surrogate.Bounds,
-            Expiries = surrogate.Granting?.Expiries,
-            Replaces = surrogate.Replaces,
-            IfRemaining = surrogate.IfRemaining,
-            PastFreeze = surrogate.PastFreeze,
-            PastLimits = surrogate.TransfersPastLimits is not null,
-        };
-
-    public SubmitTransactionSurrogate ConvertToSurrogate(in SubmitTransaction value)
+    public SubmitTransaction FromSurrogate(SubmitTransactionSurrogate surrogate)
     {
-        Transfer[] transfers = [.. value.Transfers];
-        return new SubmitTransactionSurrogate(
-            value.Id, transfers, value.Pending, value.Metadata, value.Reference, value.EffectiveAt, value.PastOverdraft,
-            value.Formulas?.ToArray(), Unused: null, value.Total, value.Bounds?.ToArray(),
-            value.Expiries is { } expiries ? new(transfers, [.. expiries]) : null, value.Replaces, Successor: null, value.PastFreeze,
-            value.IfRemaining?.ToArray(), ConditionalSuccessor: null, value.PastLimits ? transfers : null, value.CheckedLegs?.ToArray());
+        surrogate.Transfers = surrogate.TransfersPastLimits
+            ?? surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
+        return Map(surrogate, surrogate.Granting?.Expiries, pastLimits: surrogate.TransfersPastLimits is not null);
     }
 
-    private static Transfer[] TransfersOf(in SubmitTransactionSurrogate surrogate) => surrogate.TransfersPastLimits
-        ?? surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
+    private partial SubmitTransaction Map(SubmitTransactionSurrogate surrogate, TransferExpiry[]? expiries, bool pastLimits);
 
-    public Bound ConvertFromSurrogate(in BoundSurrogate surrogate) => new(surrogate.Account, surrogate.AtLeast, surrogate.AtMost);
+    public SubmitTransactionSurrogate ToSurrogate(SubmitTransaction value)
+    {
+        var surrogate = Map(value);
+        surrogate.Granting = value.Expiries is { } expiries ? new(surrogate.Transfers, [.. expiries]) : null;
+        surrogate.TransfersPastLimits = value.PastLimits ? surrogate.Transfers : null;
+        return surrogate;
+    }
 
-    public BoundSurrogate ConvertToSurrogate(in Bound value) => new(value.Account, value.AtLeast, value.AtMost);
+    [MapperIgnoreSource(nameof(SubmitTransaction.Expiries))]
+    [MapperIgnoreSource(nameof(SubmitTransaction.PastLimits))]
+    private partial SubmitTransactionSurrogate Map(SubmitTransaction value);
 
-    public Formula ConvertFromSurrogate(in FormulaSurrogate surrogate) =>
-        new(surrogate.Transfer, surrogate.Share, surrogate.Parts, surrogate.Of, surrogate.AtMost) { Omitted = surrogate.Omitted };
+    public partial Bound FromSurrogate(BoundSurrogate surrogate);
+    public partial BoundSurrogate ToSurrogate(Bound value);
 
-    public FormulaSurrogate ConvertToSurrogate(in Formula value) =>
-        new(value.Transfer, value.Share, value.Parts, value.Of, value.AtMost, value.Omitted);
+    public partial Formula FromSurrogate(FormulaSurrogate surrogate);
+
+    [MapperIgnoreSource(nameof(Formula.ShareText))]
+    public partial FormulaSurrogate ToSurrogate(Formula value);
 
     public TransactionBatch ConvertFromSurrogate(in TransactionBatchSurrogate surrogate) => BulkTransactions.Read(surrogate.Bytes);
 
     public TransactionBatchSurrogate ConvertToSurrogate(in TransactionBatch value) => new(BulkTransactions.Encode(value));
 
-    public PostPending ConvertFromSurrogate(in PostPendingSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt, Total = surrogate.Total };
+    public partial PostPending FromSurrogate(PostPendingSurrogate surrogate);
+    public partial PostPendingSurrogate ToSurrogate(PostPending value);
 
-    public PostPendingSurrogate ConvertToSurrogate(in PostPending value) =>
-        new(value.Id, value.Amounts?.ToArray(), value.EffectiveAt, value.Total);
+    public partial CapturePending FromSurrogate(CapturePendingSurrogate surrogate);
+    public partial CapturePendingSurrogate ToSurrogate(CapturePending value);
 
-    public CapturePending ConvertFromSurrogate(in CapturePendingSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Reservation, surrogate.Amounts) { EffectiveAt = surrogate.EffectiveAt, Total = surrogate.Total };
+    public partial VoidPending FromSurrogate(VoidPendingSurrogate surrogate);
+    public partial VoidPendingSurrogate ToSurrogate(VoidPending value);
 
-    public CapturePendingSurrogate ConvertToSurrogate(in CapturePending value) =>
-        new(value.Id, value.Reservation, value.Amounts?.ToArray(), value.EffectiveAt, value.Total);
+    public ReverseTransaction FromSurrogate(ReverseTransactionSurrogate surrogate) =>
+        Map(surrogate.PastLimits ? surrogate with { Amounts = surrogate.AmountsPastLimits } : surrogate);
 
-    public VoidPending ConvertFromSurrogate(in VoidPendingSurrogate surrogate) => new(surrogate.Id);
+    private partial ReverseTransaction Map(ReverseTransactionSurrogate surrogate);
 
-    public VoidPendingSurrogate ConvertToSurrogate(in VoidPending value) => new(value.Id);
-
-    public ReverseTransaction ConvertFromSurrogate(in ReverseTransactionSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Reverses, surrogate.Metadata, surrogate.Reference)
-        {
-            EffectiveAt = surrogate.EffectiveAt,
-            Amounts = surrogate.PastLimits ? surrogate.AmountsPastLimits : surrogate.Amounts,
-            PastOverdraft = surrogate.PastOverdraft,
-            Pending = surrogate.Pending,
-            IsRest = surrogate.IsRest,
-            PastFreeze = surrogate.PastFreeze,
-            PastLimits = surrogate.PastLimits,
-        };
-
-    public ReverseTransactionSurrogate ConvertToSurrogate(in ReverseTransaction value)
+    public ReverseTransactionSurrogate ToSurrogate(ReverseTransaction value)
     {
-        var amounts = value.Amounts?.ToArray();
-        return new ReverseTransactionSurrogate(
-            value.Id, value.Reverses, value.Metadata, value.Reference, value.EffectiveAt, amounts, value.PastOverdraft, value.Pending,
-            value.IsRest, value.PastFreeze, value.PastLimits, value.PastLimits ? amounts : null);
+        var surrogate = Map(value);
+        surrogate.AmountsPastLimits = value.PastLimits ? surrogate.Amounts : null;
+        return surrogate;
     }
 
-    public CreateLedger ConvertFromSurrogate(in CreateLedgerSurrogate surrogate) => new(surrogate.Name, surrogate.Shards)
-    {
-        TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc,
-        Together = surrogate.Together,
-        MarksEventIds = surrogate.MarksEventIds,
-    };
+    private partial ReverseTransactionSurrogate Map(ReverseTransaction value);
 
-    public CreateLedgerSurrogate ConvertToSurrogate(in CreateLedger value) =>
-        new(value.Name, value.Shards, value.TimeZone, value.Together, value.MarksEventIds);
+    // Only a consortium's own process sets the members, so no grain call carries them.
+    [MapperIgnoreTarget(nameof(CreateLedger.Members))]
+    [MapProperty(nameof(CreateLedgerSurrogate.TimeZone), nameof(CreateLedger.TimeZone), Use = nameof(OrUtc))]
+    public partial CreateLedger FromSurrogate(CreateLedgerSurrogate surrogate);
 
-    public StateBalance ConvertFromSurrogate(in StateBalanceSurrogate surrogate) => new(surrogate.Id);
+    [MapperIgnoreSource(nameof(CreateLedger.Members))]
+    public partial CreateLedgerSurrogate ToSurrogate(CreateLedger value);
 
-    public StateBalanceSurrogate ConvertToSurrogate(in StateBalance value) => new(value.Id);
+    public partial StateBalance FromSurrogate(StateBalanceSurrogate surrogate);
+    public partial StateBalanceSurrogate ToSurrogate(StateBalance value);
 
-    public StateClosedBalance ConvertFromSurrogate(in StateClosedBalanceSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Before, surrogate.Debits, surrogate.Credits);
+    public partial StateClosedBalance FromSurrogate(StateClosedBalanceSurrogate surrogate);
+    public partial StateClosedBalanceSurrogate ToSurrogate(StateClosedBalance value);
 
-    public StateClosedBalanceSurrogate ConvertToSurrogate(in StateClosedBalance value) =>
-        new(value.Id, value.Before, value.Debits, value.Credits);
+    [UserMapping(Default = false)]
+    private static string OrUtc(string? timeZone) => timeZone ?? LedgerCalendar.Utc;
+
+    // Mapperly's own null check would read SubmitTransaction.Formulas twice, and each read may build the list.
+    private static Formula[]? ToArray(ValueList<Formula>? formulas) => formulas?.ToArray();
 }

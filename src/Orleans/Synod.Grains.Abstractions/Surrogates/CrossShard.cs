@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -36,76 +37,54 @@ internal record struct ReleaseHoldSurrogate(TransactionId Id, ulong Position, En
 [GenerateSerializer, Immutable, Alias("synod.CloseBooks")]
 internal record struct CloseBooksSurrogate(Timestamp Before, bool IsSettled);
 
-[RegisterConverter]
-internal sealed class CrossShardConverters :
-    IConverter<EntryReference, EntryReferenceSurrogate>,
-    IConverter<LegVote, LegVoteSurrogate>,
-    IConverter<Agreement, AgreementSurrogate>,
-    IConverter<PrepareTransaction, PrepareTransactionSurrogate>,
-    IConverter<DecideTransaction, DecideTransactionSurrogate>,
-    IConverter<AbortTransaction, AbortTransactionSurrogate>,
-    IConverter<CommitHold, CommitHoldSurrogate>,
-    IConverter<ReleaseHold, ReleaseHoldSurrogate>,
-    IConverter<CloseBooks, CloseBooksSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class CrossShardConverters :
+    IGeneratedConverter<EntryReference, EntryReferenceSurrogate>,
+    IGeneratedConverter<LegVote, LegVoteSurrogate>,
+    IGeneratedConverter<Agreement, AgreementSurrogate>,
+    IGeneratedConverter<PrepareTransaction, PrepareTransactionSurrogate>,
+    IGeneratedConverter<DecideTransaction, DecideTransactionSurrogate>,
+    IGeneratedConverter<AbortTransaction, AbortTransactionSurrogate>,
+    IGeneratedConverter<CommitHold, CommitHoldSurrogate>,
+    IGeneratedConverter<ReleaseHold, ReleaseHoldSurrogate>,
+    IGeneratedConverter<CloseBooks, CloseBooksSurrogate>
 {
-    public EntryReference ConvertFromSurrogate(in EntryReferenceSurrogate surrogate) => new(surrogate.Position, surrogate.Leaf);
+    public partial EntryReference FromSurrogate(EntryReferenceSurrogate surrogate);
+    public partial EntryReferenceSurrogate ToSurrogate(EntryReference value);
 
-    public EntryReferenceSurrogate ConvertToSurrogate(in EntryReference value) => new(value.Position, value.Leaf);
+    public partial LegVote FromSurrogate(LegVoteSurrogate surrogate);
+    public partial LegVoteSurrogate ToSurrogate(LegVote value);
 
-    public LegVote ConvertFromSurrogate(in LegVoteSurrogate surrogate) => new(surrogate.Shard, surrogate.Prepared);
+    public partial Agreement FromSurrogate(AgreementSurrogate surrogate);
+    public partial AgreementSurrogate ToSurrogate(Agreement value);
 
-    public LegVoteSurrogate ConvertToSurrogate(in LegVote value) => new(value.Shard, value.Prepared);
+    public partial PrepareTransaction FromSurrogate(PrepareTransactionSurrogate surrogate);
 
-    public Agreement ConvertFromSurrogate(in AgreementSurrogate surrogate) =>
-        new(surrogate.Attempt, new ValueList<Asset>(surrogate.Assets), new ValueList<LegVote>(surrogate.Votes));
+    [MapperIgnoreSource(nameof(PrepareTransaction.NotBefore))]
+    public partial PrepareTransactionSurrogate ToSurrogate(PrepareTransaction value);
 
-    public AgreementSurrogate ConvertToSurrogate(in Agreement value) => new(value.Attempt, [.. value.Assets], [.. value.Votes]);
+    public partial DecideTransaction FromSurrogate(DecideTransactionSurrogate surrogate);
 
-    public PrepareTransaction ConvertFromSurrogate(in PrepareTransactionSurrogate surrogate) => new(
-        surrogate.Id, surrogate.Home, surrogate.Attempt, surrogate.IsPending,
-        new TransferList(surrogate.Transfers), new ValueList<Asset>(surrogate.Assets))
-    {
-        PastOverdraft = surrogate.PastOverdraft,
-        SkipsEmptySource = surrogate.SkipsEmptySource,
-        PastFreeze = surrogate.PastFreeze,
-        PastLimits = surrogate.PastLimits,
-        AddsReservation = surrogate.AddsReservation,
-        IsReversal = surrogate.IsReversal,
-    };
+    [MapperIgnoreSource(nameof(DecideTransaction.NotBefore))]
+    public partial DecideTransactionSurrogate ToSurrogate(DecideTransaction value);
 
-    public PrepareTransactionSurrogate ConvertToSurrogate(in PrepareTransaction value) => new(
-        value.Id, value.Home, value.Attempt, value.IsPending, [.. value.Transfers], [.. value.Assets], value.PastOverdraft,
-        value.SkipsEmptySource, value.PastFreeze, value.AddsReservation, value.PastLimits, value.IsReversal);
+    public partial AbortTransaction FromSurrogate(AbortTransactionSurrogate surrogate);
 
-    public DecideTransaction ConvertFromSurrogate(in DecideTransactionSurrogate surrogate) =>
-        new(surrogate.Transaction, surrogate.Agreement)
-        {
-            Estimates = surrogate.Estimates is { } estimates ? new ValueList<Amount>(estimates) : null,
-        };
+    [MapperIgnoreSource(nameof(AbortTransaction.NotBefore))]
+    public partial AbortTransactionSurrogate ToSurrogate(AbortTransaction value);
 
-    public DecideTransactionSurrogate ConvertToSurrogate(in DecideTransaction value) =>
-        new(value.Transaction, value.Agreement, value.Estimates?.ToArray());
+    public partial CommitHold FromSurrogate(CommitHoldSurrogate surrogate);
 
-    public AbortTransaction ConvertFromSurrogate(in AbortTransactionSurrogate surrogate) => new(surrogate.Id, surrogate.Attempt);
+    [MapperIgnoreSource(nameof(CommitHold.NotBefore))]
+    public partial CommitHoldSurrogate ToSurrogate(CommitHold value);
 
-    public AbortTransactionSurrogate ConvertToSurrogate(in AbortTransaction value) => new(value.Id, value.Attempt);
+    public partial ReleaseHold FromSurrogate(ReleaseHoldSurrogate surrogate);
 
-    public CommitHold ConvertFromSurrogate(in CommitHoldSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Position, surrogate.Decision, new TransferList(surrogate.Transfers))
-        {
-            EffectiveAt = surrogate.EffectiveAt,
-            Part = surrogate.Part,
-        };
+    [MapperIgnoreSource(nameof(ReleaseHold.NotBefore))]
+    public partial ReleaseHoldSurrogate ToSurrogate(ReleaseHold value);
 
-    public CommitHoldSurrogate ConvertToSurrogate(in CommitHold value) =>
-        new(value.Id, value.Position, value.Decision, [.. value.Transfers], value.EffectiveAt, value.Part);
+    public partial CloseBooks FromSurrogate(CloseBooksSurrogate surrogate);
 
-    public ReleaseHold ConvertFromSurrogate(in ReleaseHoldSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.Position, surrogate.Decision);
-
-    public ReleaseHoldSurrogate ConvertToSurrogate(in ReleaseHold value) => new(value.Id, value.Position, value.Decision);
-
-    public CloseBooks ConvertFromSurrogate(in CloseBooksSurrogate surrogate) => new(surrogate.Before, surrogate.IsSettled);
-
-    public CloseBooksSurrogate ConvertToSurrogate(in CloseBooks value) => new(value.Before, value.IsSettled);
+    [MapperIgnoreSource(nameof(CloseBooks.NotBefore))]
+    public partial CloseBooksSurrogate ToSurrogate(CloseBooks value);
 }

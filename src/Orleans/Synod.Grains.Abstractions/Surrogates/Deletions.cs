@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 /// <param name="Change">All but the grace period, as the bytes of a <see cref="LedgerDeletion"/>.</param>
@@ -8,21 +10,26 @@ internal record struct ChangeLedgerStateSurrogate(byte[] Change, TimeSpan Grace)
 [GenerateSerializer, Immutable, Alias("synod.ChangeShardState")]
 internal record struct ChangeShardStateSurrogate(LedgerState State, int Step);
 
-[RegisterConverter]
-internal sealed class DeletionConverters :
-    IConverter<ChangeLedgerState, ChangeLedgerStateSurrogate>,
-    IConverter<ChangeShardState, ChangeShardStateSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class DeletionConverters :
+    IGeneratedConverter<ChangeLedgerState, ChangeLedgerStateSurrogate>,
+    IGeneratedConverter<ChangeShardState, ChangeShardStateSurrogate>
 {
-    public ChangeLedgerState ConvertFromSurrogate(in ChangeLedgerStateSurrogate surrogate)
-    {
-        var change = LedgerDeletion.Decode(surrogate.Change);
-        return new(change.Name, change.State, change.Step) { By = change.By, Ends = change.Ends, Grace = surrogate.Grace };
-    }
+    public ChangeLedgerState FromSurrogate(ChangeLedgerStateSurrogate surrogate) =>
+        Map(LedgerDeletion.Decode(surrogate.Change), surrogate.Grace);
 
-    public ChangeLedgerStateSurrogate ConvertToSurrogate(in ChangeLedgerState value) =>
-        new(new LedgerDeletion(value.Name, value.State, value.Step) { By = value.By, Ends = value.Ends }.Encode(), value.Grace);
+    // The ledger sets the other members of a deletion. So in both directions, only the command's members must be mapped.
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial ChangeLedgerState Map(LedgerDeletion change, TimeSpan grace);
 
-    public ChangeShardState ConvertFromSurrogate(in ChangeShardStateSurrogate surrogate) => new(surrogate.State, surrogate.Step);
+    public ChangeLedgerStateSurrogate ToSurrogate(ChangeLedgerState value) => new(Map(value).Encode(), value.Grace);
 
-    public ChangeShardStateSurrogate ConvertToSurrogate(in ChangeShardState value) => new(value.State, value.Step);
+    [MapperRequiredMapping(RequiredMappingStrategy.Source)]
+    [MapperIgnoreSource(nameof(ChangeLedgerState.Grace))]
+    private partial LedgerDeletion Map(ChangeLedgerState value);
+
+    public partial ChangeShardState FromSurrogate(ChangeShardStateSurrogate surrogate);
+
+    [MapperIgnoreSource(nameof(ChangeShardState.NotBefore))]
+    public partial ChangeShardStateSurrogate ToSurrogate(ChangeShardState value);
 }

@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.MetadataOwner")]
@@ -6,21 +8,18 @@ internal record struct MetadataOwnerSurrogate(AccountId? Account, TransactionId?
 [GenerateSerializer, Immutable, Alias("synod.MetadataErasure")]
 internal record struct MetadataErasureSurrogate(int Entries, int[] MissingAcceptors, string[]? RetiredAcceptors);
 
-[RegisterConverter]
-internal sealed class ErasureConverters :
-    IConverter<MetadataOwner, MetadataOwnerSurrogate>,
-    IConverter<MetadataErasure, MetadataErasureSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class ErasureConverters :
+    IGeneratedConverter<MetadataOwner, MetadataOwnerSurrogate>,
+    IGeneratedConverter<MetadataErasure, MetadataErasureSurrogate>
 {
-    public MetadataOwner ConvertFromSurrogate(in MetadataOwnerSurrogate surrogate) =>
+    public MetadataOwner FromSurrogate(MetadataOwnerSurrogate surrogate) =>
         surrogate.Account is { } account ? new MetadataOwner(account)
         : surrogate.Transaction is { } transaction ? new MetadataOwner(transaction)
         : default;
 
-    public MetadataOwnerSurrogate ConvertToSurrogate(in MetadataOwner value) => new(value.Account, value.Transaction);
+    public partial MetadataOwnerSurrogate ToSurrogate(MetadataOwner value);
 
-    public MetadataErasure ConvertFromSurrogate(in MetadataErasureSurrogate surrogate) =>
-        new(surrogate.Entries, surrogate.MissingAcceptors) { RetiredAcceptors = surrogate.RetiredAcceptors };
-
-    public MetadataErasureSurrogate ConvertToSurrogate(in MetadataErasure value) =>
-        new(value.Entries, [.. value.MissingAcceptors], value.RetiredAcceptors?.ToArray());
+    public partial MetadataErasure FromSurrogate(MetadataErasureSurrogate surrogate);
+    public partial MetadataErasureSurrogate ToSurrogate(MetadataErasure value);
 }

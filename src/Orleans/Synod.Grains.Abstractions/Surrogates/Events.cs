@@ -1,5 +1,6 @@
 using System.Net.Mime;
 using System.Numerics;
+using Riok.Mapperly.Abstractions;
 
 namespace Synod.Grains.Surrogates;
 
@@ -42,100 +43,70 @@ internal record struct FailedEventSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.WebhookCreation")]
 internal record struct WebhookCreationSurrogate(WebhookState? State, string? Secret, string? Refusal);
 
-[RegisterConverter]
-internal sealed class EventConverters :
-    IConverter<EventFilter, EventFilterSurrogate>,
-    IConverter<BalanceChange, BalanceChangeSurrogate>,
-    IConverter<LedgerEvent, LedgerEventSurrogate>,
-    IConverter<EventPage, EventPageSurrogate>,
-    IConverter<ShardEvents, ShardEventsSurrogate>,
-    IConverter<Setting, SettingSurrogate>,
-    IConverter<ChangeSetting, ChangeSettingSurrogate>,
-    IConverter<Webhook, WebhookSurrogate>,
-    IConverter<WebhookState, WebhookStateSurrogate>,
-    IConverter<FailedEvent, FailedEventSurrogate>,
-    IConverter<WebhookCreation, WebhookCreationSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class EventConverters :
+    IGeneratedConverter<EventFilter, EventFilterSurrogate>,
+    IGeneratedConverter<BalanceChange, BalanceChangeSurrogate>,
+    IGeneratedConverter<LedgerEvent, LedgerEventSurrogate>,
+    IGeneratedConverter<EventPage, EventPageSurrogate>,
+    IGeneratedConverter<ShardEvents, ShardEventsSurrogate>,
+    IGeneratedConverter<Setting, SettingSurrogate>,
+    IGeneratedConverter<ChangeSetting, ChangeSettingSurrogate>,
+    IGeneratedConverter<Webhook, WebhookSurrogate>,
+    IGeneratedConverter<WebhookState, WebhookStateSurrogate>,
+    IGeneratedConverter<FailedEvent, FailedEventSurrogate>,
+    IGeneratedConverter<WebhookCreation, WebhookCreationSurrogate>
 {
-    public EventFilter ConvertFromSurrogate(in EventFilterSurrogate surrogate) => new EventFilter(surrogate.Prefix, surrogate.Kinds)
+    public EventFilter FromSurrogate(EventFilterSurrogate surrogate) => new EventFilter(surrogate.Prefix, surrogate.Kinds)
         .WithBalances(surrogate.HasBalances, surrogate.Crosses is { } limit ? new BigInteger(limit) : null);
 
-    public EventFilterSurrogate ConvertToSurrogate(in EventFilter value) =>
-        new(value.Prefix, value.Kinds, value.HasBalances, value.Crosses?.ToByteArray());
+    public partial EventFilterSurrogate ToSurrogate(EventFilter value);
 
-    public BalanceChange ConvertFromSurrogate(in BalanceChangeSurrogate surrogate) =>
-        new(surrogate.Account, surrogate.Asset, new(surrogate.Before), new(surrogate.Balance), new(surrogate.Available));
+    public partial BalanceChange FromSurrogate(BalanceChangeSurrogate surrogate);
+    public partial BalanceChangeSurrogate ToSurrogate(BalanceChange value);
 
-    public BalanceChangeSurrogate ConvertToSurrogate(in BalanceChange value) =>
-        new(value.Account, value.Asset, value.Before.ToByteArray(), value.Balance.ToByteArray(), value.Available.ToByteArray());
+    public partial LedgerEvent FromSurrogate(LedgerEventSurrogate surrogate);
 
-    public LedgerEvent ConvertFromSurrogate(in LedgerEventSurrogate surrogate) =>
-        new(surrogate.Place, surrogate.Entry, surrogate.Creation, surrogate.Metadata)
-        {
-            Timeline = new(surrogate.Timeline),
-            OriginalReference = surrogate.OriginalReference,
-            Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
-            Balances = surrogate.Balances is { } balances ? new ValueList<BalanceChange>(balances) : null,
-            Rest = surrogate.Rest is { } rest ? new TransferList(rest) : null,
-            DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
-        };
+    [MapperIgnoreSource(nameof(LedgerEvent.Kind))]
+    [MapperIgnoreSource(nameof(LedgerEvent.Transfers))]
+    public partial LedgerEventSurrogate ToSurrogate(LedgerEvent value);
 
-    public LedgerEventSurrogate ConvertToSurrogate(in LedgerEvent value) => new(
-        value.Place, value.Entry, value.Creation, value.Metadata, value.OriginalReference, value.Assets?.ToArray(),
-        value.Balances?.ToArray(), value.Timeline.Value, value.Rest?.ToArray(), value.DroppedAccounts?.ToArray());
+    public partial EventPage FromSurrogate(EventPageSurrogate surrogate);
+    public partial EventPageSurrogate ToSurrogate(EventPage value);
 
-    public EventPage ConvertFromSurrogate(in EventPageSurrogate surrogate) => new(surrogate.From, surrogate.Events, surrogate.Next);
+    public partial ShardEvents FromSurrogate(ShardEventsSurrogate surrogate);
+    public partial ShardEventsSurrogate ToSurrogate(ShardEvents value);
 
-    public EventPageSurrogate ConvertToSurrogate(in EventPage value) => new([.. value.From], [.. value.Events], [.. value.Next]);
+    public partial Setting FromSurrogate(SettingSurrogate surrogate);
+    public partial SettingSurrogate ToSurrogate(Setting value);
 
-    public ShardEvents ConvertFromSurrogate(in ShardEventsSurrogate surrogate) =>
-        new(surrogate.Events, surrogate.Next, surrogate.Last) { Timeline = new(surrogate.Timeline), IsLost = surrogate.IsLost };
+    public partial ChangeSetting FromSurrogate(ChangeSettingSurrogate surrogate);
+    public partial ChangeSettingSurrogate ToSurrogate(ChangeSetting value);
 
-    public ShardEventsSurrogate ConvertToSurrogate(in ShardEvents value) =>
-        new([.. value.Events], value.Next, value.Last, value.Timeline.Value, value.IsLost);
+    public partial Webhook FromSurrogate(WebhookSurrogate surrogate);
+    public partial WebhookSurrogate ToSurrogate(Webhook value);
 
-    public Setting ConvertFromSurrogate(in SettingSurrogate surrogate) => new(surrogate.Name, surrogate.Value, surrogate.Position);
+    [MapPropertyFromSource(nameof(WebhookState.Progress), Use = nameof(ProgressOf))]
+    [MapProperty(nameof(WebhookStateSurrogate.MediaType), nameof(WebhookState.MediaType), Use = nameof(OrJson))]
+    public partial WebhookState FromSurrogate(WebhookStateSurrogate surrogate);
 
-    public SettingSurrogate ConvertToSurrogate(in Setting value) => new(value.Name, value.Value, value.Position);
+    [MapNestedProperties(nameof(WebhookState.Progress))]
+    public partial WebhookStateSurrogate ToSurrogate(WebhookState value);
 
-    public ChangeSetting ConvertFromSurrogate(in ChangeSettingSurrogate surrogate) =>
-        new(surrogate.Name, surrogate.Value, surrogate.After);
+    public partial FailedEvent FromSurrogate(FailedEventSurrogate surrogate);
 
-    public ChangeSettingSurrogate ConvertToSurrogate(in ChangeSetting value) => new(value.Name, value.Value, value.After);
+    [MapperIgnoreSource(nameof(FailedEvent.Id))]
+    public partial FailedEventSurrogate ToSurrogate(FailedEvent value);
 
-    public Webhook ConvertFromSurrogate(in WebhookSurrogate surrogate) =>
-        new(surrogate.Name, surrogate.Url, surrogate.Filter, surrogate.HasReceipts);
+    public partial WebhookCreation FromSurrogate(WebhookCreationSurrogate surrogate);
+    public partial WebhookCreationSurrogate ToSurrogate(WebhookCreation value);
 
-    public WebhookSurrogate ConvertToSurrogate(in Webhook value) => new(value.Name, value.Url, value.Filter, value.HasReceipts);
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial WebhookProgress ProgressOf(WebhookStateSurrogate surrogate);
 
-    public WebhookState ConvertFromSurrogate(in WebhookStateSurrogate surrogate) => new(
-        surrogate.Webhook, surrogate.Created, surrogate.Noted,
-        new WebhookProgress(new(surrogate.Next), surrogate.FailingSince, surrogate.Problem, surrogate.IsDead))
-    {
-        // A value that an earlier version stored has none of these.
-        MediaType = surrogate.MediaType ?? MediaTypeNames.Application.Json,
-        Failed = new(surrogate.Failed ?? []),
-        Moves = surrogate.Moves,
-        SecretTimes = new(surrogate.SecretTimes ?? [default]),
-    };
-
-    public WebhookStateSurrogate ConvertToSurrogate(in WebhookState value) => new(
-        value.Webhook, value.Created, value.Noted, [.. value.Progress.Next], value.Progress.FailingSince, value.Progress.Problem,
-        value.Progress.IsDead, value.MediaType, [.. value.Failed], value.Moves, [.. value.SecretTimes]);
-
-    public FailedEvent ConvertFromSurrogate(in FailedEventSurrogate surrogate) => new(
-        surrogate.Shard, surrogate.Index, surrogate.Kind, surrogate.Subject, new(surrogate.Next), surrogate.Since, surrogate.Problem,
-        surrogate.IsGivenUp)
-    {
-        Noted = surrogate.Noted,
-        IdMark = surrogate.IdMark,
-    };
-
-    public FailedEventSurrogate ConvertToSurrogate(in FailedEvent value) => new(
-        value.Shard, value.Index, value.Kind, value.Subject, [.. value.Next], value.Since, value.Problem, value.IsGivenUp, value.Noted,
-        value.IdMark);
-
-    public WebhookCreation ConvertFromSurrogate(in WebhookCreationSurrogate surrogate) =>
-        new(surrogate.State, surrogate.Secret, surrogate.Refusal);
-
-    public WebhookCreationSurrogate ConvertToSurrogate(in WebhookCreation value) => new(value.State, value.Secret, value.Refusal);
+    // A webhook's state that an earlier version stored has none of these three.
+    [UserMapping(Default = false)]
+    private static string OrJson(string? mediaType) => mediaType ?? MediaTypeNames.Application.Json;
+    private static ValueList<FailedEvent> OrEmpty(FailedEvent[]? failed) => new(failed ?? []);
+    private static ValueList<Timestamp> OrFirstSecret(Timestamp[]? secretTimes) => new(secretTimes ?? [default]);
 }

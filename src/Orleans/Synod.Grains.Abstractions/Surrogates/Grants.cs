@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.TransferExpiry")]
@@ -30,58 +32,38 @@ internal record struct ListedGrantSurrogate(AccountId Account, Asset Asset, Gran
 [GenerateSerializer, Immutable, Alias("synod.GrantList")]
 internal record struct GrantListSurrogate(ListedGrant[] Grants, GrantPlace? Next);
 
-[RegisterConverter]
-internal sealed class GrantConverters :
-    IConverter<TransferExpiry, TransferExpirySurrogate>,
-    IConverter<Grant, GrantSurrogate>,
-    IConverter<GrantChange, GrantChangeSurrogate>,
-    IConverter<ChangeGrant, ChangeGrantSurrogate>,
-    IConverter<GrantFilter, GrantFilterSurrogate>,
-    IConverter<GrantPlace, GrantPlaceSurrogate>,
-    IConverter<ListedGrant, ListedGrantSurrogate>,
-    IConverter<GrantList, GrantListSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class GrantConverters :
+    IGeneratedConverter<TransferExpiry, TransferExpirySurrogate>,
+    IGeneratedConverter<Grant, GrantSurrogate>,
+    IGeneratedConverter<GrantChange, GrantChangeSurrogate>,
+    IGeneratedConverter<ChangeGrant, ChangeGrantSurrogate>,
+    IGeneratedConverter<GrantFilter, GrantFilterSurrogate>,
+    IGeneratedConverter<GrantPlace, GrantPlaceSurrogate>,
+    IGeneratedConverter<ListedGrant, ListedGrantSurrogate>,
+    IGeneratedConverter<GrantList, GrantListSurrogate>
 {
-    public TransferExpiry ConvertFromSurrogate(in TransferExpirySurrogate surrogate) => new(surrogate.Transfer, surrogate.ExpiresAt);
+    public partial TransferExpiry FromSurrogate(TransferExpirySurrogate surrogate);
+    public partial TransferExpirySurrogate ToSurrogate(TransferExpiry value);
 
-    public TransferExpirySurrogate ConvertToSurrogate(in TransferExpiry value) => new(value.Transfer, value.ExpiresAt);
+    public partial Grant FromSurrogate(GrantSurrogate surrogate);
+    public partial GrantSurrogate ToSurrogate(Grant value);
 
-    public Grant ConvertFromSurrogate(in GrantSurrogate surrogate) =>
-        new(surrogate.Transaction, surrogate.ExpiresAt, surrogate.Giver, surrogate.Left, surrogate.Reserved)
-        {
-            OriginalExpiresAt = surrogate.OriginalExpiresAt,
-        };
+    public partial GrantChange FromSurrogate(GrantChangeSurrogate surrogate);
+    public partial GrantChangeSurrogate ToSurrogate(GrantChange value);
 
-    public GrantSurrogate ConvertToSurrogate(in Grant value) =>
-        new(value.Transaction, value.ExpiresAt, value.Giver, value.Left, value.Reserved, value.OriginalExpiresAt);
+    public partial ChangeGrant FromSurrogate(ChangeGrantSurrogate surrogate);
+    public partial ChangeGrantSurrogate ToSurrogate(ChangeGrant value);
 
-    public GrantChange ConvertFromSurrogate(in GrantChangeSurrogate surrogate) =>
-        new(surrogate.Transfer, surrogate.Kind, surrogate.Transaction, surrogate.ExpiresAt, surrogate.Giver, surrogate.Amount);
+    public partial GrantFilter FromSurrogate(GrantFilterSurrogate surrogate);
+    public partial GrantFilterSurrogate ToSurrogate(GrantFilter value);
 
-    public GrantChangeSurrogate ConvertToSurrogate(in GrantChange value) =>
-        new(value.Transfer, value.Kind, value.Transaction, value.ExpiresAt, value.Giver, value.Amount);
+    public partial GrantPlace FromSurrogate(GrantPlaceSurrogate surrogate);
+    public partial GrantPlaceSurrogate ToSurrogate(GrantPlace value);
 
-    public ChangeGrant ConvertFromSurrogate(in ChangeGrantSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.ExpiresAt) { Account = surrogate.Account, EndsNow = surrogate.EndsNow };
+    public partial ListedGrant FromSurrogate(ListedGrantSurrogate surrogate);
+    public partial ListedGrantSurrogate ToSurrogate(ListedGrant value);
 
-    public ChangeGrantSurrogate ConvertToSurrogate(in ChangeGrant value) => new(value.Id, value.ExpiresAt, value.Account, value.EndsNow);
-
-    public GrantFilter ConvertFromSurrogate(in GrantFilterSurrogate surrogate) =>
-        new(surrogate.Prefix, surrogate.Asset, surrogate.ExpiresFrom, surrogate.ExpiresBefore);
-
-    public GrantFilterSurrogate ConvertToSurrogate(in GrantFilter value) =>
-        new(value.Prefix, value.Asset, value.ExpiresFrom, value.ExpiresBefore);
-
-    public GrantPlace ConvertFromSurrogate(in GrantPlaceSurrogate surrogate) =>
-        new(surrogate.ExpiresAt, surrogate.Account, surrogate.Transaction, surrogate.Rank);
-
-    public GrantPlaceSurrogate ConvertToSurrogate(in GrantPlace value) =>
-        new(value.ExpiresAt, value.Account, value.Transaction, value.Rank);
-
-    public ListedGrant ConvertFromSurrogate(in ListedGrantSurrogate surrogate) => new(surrogate.Account, surrogate.Asset, surrogate.Grant);
-
-    public ListedGrantSurrogate ConvertToSurrogate(in ListedGrant value) => new(value.Account, value.Asset, value.Grant);
-
-    public GrantList ConvertFromSurrogate(in GrantListSurrogate surrogate) => new(surrogate.Grants, surrogate.Next);
-
-    public GrantListSurrogate ConvertToSurrogate(in GrantList value) => new([.. value.Grants], value.Next);
+    public partial GrantList FromSurrogate(GrantListSurrogate surrogate);
+    public partial GrantListSurrogate ToSurrogate(GrantList value);
 }

@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.BalanceHistory")]
@@ -6,17 +8,19 @@ internal record struct BalanceHistorySurrogate(Account Account, BalanceStep[] St
 [GenerateSerializer, Immutable, Alias("synod.BalanceStep")]
 internal record struct BalanceStepSurrogate(string Period, Totals Opening, Totals Closing);
 
-[RegisterConverter]
-internal sealed class HistoryConverters : IConverter<BalanceHistory, BalanceHistorySurrogate>, IConverter<BalanceStep, BalanceStepSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class HistoryConverters :
+    IGeneratedConverter<BalanceHistory, BalanceHistorySurrogate>,
+    IGeneratedConverter<BalanceStep, BalanceStepSurrogate>
 {
-    public BalanceHistory ConvertFromSurrogate(in BalanceHistorySurrogate surrogate) =>
-        new(surrogate.Account, surrogate.Steps, surrogate.Next, surrogate.Height);
+    public partial BalanceHistory FromSurrogate(BalanceHistorySurrogate surrogate);
+    public partial BalanceHistorySurrogate ToSurrogate(BalanceHistory value);
 
-    public BalanceHistorySurrogate ConvertToSurrogate(in BalanceHistory value) =>
-        new(value.Account, [.. value.Steps], value.Next, value.Height);
+    [MapPropertyFromSource(nameof(BalanceStep.Totals), Use = nameof(TotalsOf))]
+    public partial BalanceStep FromSurrogate(BalanceStepSurrogate surrogate);
 
-    public BalanceStep ConvertFromSurrogate(in BalanceStepSurrogate surrogate) =>
-        new(surrogate.Period, new StatementPeriod(surrogate.Opening, surrogate.Closing));
+    [MapNestedProperties(nameof(BalanceStep.Totals))]
+    public partial BalanceStepSurrogate ToSurrogate(BalanceStep value);
 
-    public BalanceStepSurrogate ConvertToSurrogate(in BalanceStep value) => new(value.Period, value.Totals.Opening, value.Totals.Closing);
+    private static StatementPeriod TotalsOf(in BalanceStepSurrogate surrogate) => new(surrogate.Opening, surrogate.Closing);
 }

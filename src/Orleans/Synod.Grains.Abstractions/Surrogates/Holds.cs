@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.Hold")]
@@ -24,45 +26,22 @@ internal record struct CapturedPartSurrogate(TransactionId Id, bool IsLast, ulon
 [GenerateSerializer, Immutable, Alias("synod.AccountVersion")]
 internal record struct AccountVersionSurrogate(AccountView? View, ulong LastEntry);
 
-[RegisterConverter]
-internal sealed class HoldConverters :
-    IConverter<Hold, HoldSurrogate>,
-    IConverter<HoldDecision, HoldDecisionSurrogate>,
-    IConverter<CapturedPart, CapturedPartSurrogate>,
-    IConverter<AccountVersion, AccountVersionSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class HoldConverters :
+    IGeneratedConverter<Hold, HoldSurrogate>,
+    IGeneratedConverter<HoldDecision, HoldDecisionSurrogate>,
+    IGeneratedConverter<CapturedPart, CapturedPartSurrogate>,
+    IGeneratedConverter<AccountVersion, AccountVersionSurrogate>
 {
-    /// <summary>The form in which a list of holds is sent: null if it is empty, as for nearly every account.</summary>
-    public static Hold[]? Sent(IReadOnlyList<Hold> holds) => holds.Count == 0 ? null : [.. holds];
+    public partial Hold FromSurrogate(HoldSurrogate surrogate);
+    public partial HoldSurrogate ToSurrogate(Hold value);
 
-    public Hold ConvertFromSurrogate(in HoldSurrogate surrogate) => new(
-        surrogate.Id, surrogate.Position, surrogate.Home, surrogate.Attempt, surrogate.IsPending, surrogate.Since,
-        new TransferList(surrogate.Transfers))
-    {
-        LastCapture = surrogate.LastCapture,
-    };
+    public partial HoldDecision FromSurrogate(HoldDecisionSurrogate surrogate);
+    public partial HoldDecisionSurrogate ToSurrogate(HoldDecision value);
 
-    public HoldSurrogate ConvertToSurrogate(in Hold value) => new(
-        value.Id, value.Position, value.Home, value.Attempt, value.IsPending, value.Since, [.. value.Transfers], value.LastCapture);
+    public partial CapturedPart FromSurrogate(CapturedPartSurrogate surrogate);
+    public partial CapturedPartSurrogate ToSurrogate(CapturedPart value);
 
-    public HoldDecision ConvertFromSurrogate(in HoldDecisionSurrogate surrogate) => new(
-        surrogate.Outcome, surrogate.Decision, surrogate.Posted is { } posted ? new TransferList(posted) : null)
-    {
-        EffectiveAt = surrogate.EffectiveAt,
-        Part = surrogate.Part,
-        LaterParts = surrogate.LaterParts ?? [],
-        AsOf = surrogate.AsOf,
-    };
-
-    public HoldDecisionSurrogate ConvertToSurrogate(in HoldDecision value) => new(
-        value.Outcome, value.Decision, value.Posted?.ToArray(), value.EffectiveAt, value.Part,
-        value.LaterParts.Count == 0 ? null : [.. value.LaterParts], value.AsOf);
-
-    public CapturedPart ConvertFromSurrogate(in CapturedPartSurrogate surrogate) =>
-        new(surrogate.Id, surrogate.IsLast) { Previous = surrogate.Previous };
-
-    public CapturedPartSurrogate ConvertToSurrogate(in CapturedPart value) => new(value.Id, value.IsLast, value.Previous);
-
-    public AccountVersion ConvertFromSurrogate(in AccountVersionSurrogate surrogate) => new(surrogate.View, surrogate.LastEntry);
-
-    public AccountVersionSurrogate ConvertToSurrogate(in AccountVersion value) => new(value.View, value.LastEntry);
+    public partial AccountVersion FromSurrogate(AccountVersionSurrogate surrogate);
+    public partial AccountVersionSurrogate ToSurrogate(AccountVersion value);
 }

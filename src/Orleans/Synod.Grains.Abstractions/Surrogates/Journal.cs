@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.JournalPage")]
@@ -7,17 +9,14 @@ internal record struct JournalPageSurrogate(JournalEntry[] Entries, ChainPlace? 
 internal record struct JournalEntrySurrogate(
     ChainPlace Place, TransactionId Id, Transfer[] Transfers, Asset[] Assets, Reference Reference, Metadata? Metadata);
 
-[RegisterConverter]
-internal sealed class JournalConverters : IConverter<JournalPage, JournalPageSurrogate>, IConverter<JournalEntry, JournalEntrySurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class JournalConverters :
+    IGeneratedConverter<JournalPage, JournalPageSurrogate>,
+    IGeneratedConverter<JournalEntry, JournalEntrySurrogate>
 {
-    public JournalPage ConvertFromSurrogate(in JournalPageSurrogate surrogate) => new(surrogate.Entries, surrogate.Next, surrogate.Heights);
+    public partial JournalPage FromSurrogate(JournalPageSurrogate surrogate);
+    public partial JournalPageSurrogate ToSurrogate(JournalPage value);
 
-    public JournalPageSurrogate ConvertToSurrogate(in JournalPage value) => new([.. value.Entries], value.Next, [.. value.Heights]);
-
-    public JournalEntry ConvertFromSurrogate(in JournalEntrySurrogate surrogate) => new(
-        surrogate.Place, surrogate.Id, new TransferList(surrogate.Transfers), new ValueList<Asset>(surrogate.Assets), surrogate.Reference,
-        surrogate.Metadata);
-
-    public JournalEntrySurrogate ConvertToSurrogate(in JournalEntry value) =>
-        new(value.Place, value.Id, [.. value.Transfers], [.. value.Assets], value.Reference, value.Metadata);
+    public partial JournalEntry FromSurrogate(JournalEntrySurrogate surrogate);
+    public partial JournalEntrySurrogate ToSurrogate(JournalEntry value);
 }

@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.Held")]
@@ -19,50 +21,30 @@ internal record struct OpenLegsSurrogate(Hold[] Holds, HomeCursor[] Cursors, boo
 [GenerateSerializer, Immutable, Alias("synod.ReservationChanges")]
 internal record struct ReservationChangesSurrogate(TransactionId[] Ids, ulong Through, bool HasMore, bool AffectsRead);
 
-[RegisterConverter]
-internal sealed class LegConverters :
-    IConverter<Held, HeldSurrogate>,
-    IConverter<LegSummary, LegSummarySurrogate>,
-    IConverter<HomeCursor, HomeCursorSurrogate>,
-    IConverter<NewestLeg, NewestLegSurrogate>,
-    IConverter<OpenLegs, OpenLegsSurrogate>,
-    IConverter<ReservationChanges, ReservationChangesSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class LegConverters :
+    IGeneratedConverter<Held, HeldSurrogate>,
+    IGeneratedConverter<LegSummary, LegSummarySurrogate>,
+    IGeneratedConverter<HomeCursor, HomeCursorSurrogate>,
+    IGeneratedConverter<NewestLeg, NewestLegSurrogate>,
+    IGeneratedConverter<OpenLegs, OpenLegsSurrogate>,
+    IGeneratedConverter<ReservationChanges, ReservationChangesSurrogate>
 {
-    public Held ConvertFromSurrogate(in HeldSurrogate surrogate) =>
-        new(surrogate.Debits, surrogate.Credits, surrogate.NetDebits, surrogate.NetCredits);
+    public partial Held FromSurrogate(HeldSurrogate surrogate);
+    public partial HeldSurrogate ToSurrogate(Held value);
 
-    public HeldSurrogate ConvertToSurrogate(in Held value) => new(value.Debits, value.Credits, value.NetDebits, value.NetCredits);
+    public partial LegSummary FromSurrogate(LegSummarySurrogate surrogate);
+    public partial LegSummarySurrogate ToSurrogate(LegSummary value);
 
-    public LegSummary ConvertFromSurrogate(in LegSummarySurrogate surrogate) => new(surrogate.Unlisted)
-    {
-        Marked = surrogate.Marked,
-        MarkedCount = surrogate.MarkedCount,
-        Newest = surrogate.Newest,
-        HasMore = surrogate.HasMore,
-        Cursors = surrogate.Cursors is { } cursors ? new ValueList<HomeCursor>(cursors) : null,
-        Unposted = surrogate.Unposted,
-    };
+    public partial HomeCursor FromSurrogate(HomeCursorSurrogate surrogate);
+    public partial HomeCursorSurrogate ToSurrogate(HomeCursor value);
 
-    public LegSummarySurrogate ConvertToSurrogate(in LegSummary value) =>
-        new(value.Unlisted, value.Marked, value.MarkedCount, value.Newest, value.HasMore, value.Cursors?.ToArray(), value.Unposted);
+    public partial NewestLeg FromSurrogate(NewestLegSurrogate surrogate);
+    public partial NewestLegSurrogate ToSurrogate(NewestLeg value);
 
-    public HomeCursor ConvertFromSurrogate(in HomeCursorSurrogate surrogate) => new(surrogate.Home, surrogate.Position);
+    public partial OpenLegs FromSurrogate(OpenLegsSurrogate surrogate);
+    public partial OpenLegsSurrogate ToSurrogate(OpenLegs value);
 
-    public HomeCursorSurrogate ConvertToSurrogate(in HomeCursor value) => new(value.Home, value.Position);
-
-    public NewestLeg ConvertFromSurrogate(in NewestLegSurrogate surrogate) => new(surrogate.Account, surrogate.Position);
-
-    public NewestLegSurrogate ConvertToSurrogate(in NewestLeg value) => new(value.Account, value.Position);
-
-    public OpenLegs ConvertFromSurrogate(in OpenLegsSurrogate surrogate) =>
-        new(surrogate.Holds, surrogate.Cursors, surrogate.HasMore, surrogate.Newest);
-
-    public OpenLegsSurrogate ConvertToSurrogate(in OpenLegs value) =>
-        new([.. value.Holds], [.. value.Cursors], value.HasMore, value.Newest);
-
-    public ReservationChanges ConvertFromSurrogate(in ReservationChangesSurrogate surrogate) =>
-        new(surrogate.Ids, surrogate.Through, surrogate.HasMore, surrogate.AffectsRead);
-
-    public ReservationChangesSurrogate ConvertToSurrogate(in ReservationChanges value) =>
-        new([.. value.Ids], value.Through, value.HasMore, value.AffectsRead);
+    public partial ReservationChanges FromSurrogate(ReservationChangesSurrogate surrogate);
+    public partial ReservationChangesSurrogate ToSurrogate(ReservationChanges value);
 }

@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimit")]
@@ -20,47 +22,26 @@ internal record struct PeriodChangeSurrogate(LimitPeriod Per, Timestamp ResetsAt
 internal sealed record LimitingChange(
     Overdraft? Overdraft, AccountStatus? Status, Metadata? Metadata, DebitLimit[]? DebitLimits, PeriodChange? ThisPeriod);
 
-[RegisterConverter]
-internal sealed class LimitConverters :
-    IConverter<DebitLimit, DebitLimitSurrogate>,
-    IConverter<DebitLimitUsage, DebitLimitUsageSurrogate>,
-    IConverter<AccountDebitLimit, AccountDebitLimitSurrogate>,
-    IConverter<PeriodChange, PeriodChangeSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class LimitConverters :
+    IGeneratedConverter<DebitLimit, DebitLimitSurrogate>,
+    IGeneratedConverter<DebitLimitUsage, DebitLimitUsageSurrogate>,
+    IGeneratedConverter<AccountDebitLimit, AccountDebitLimitSurrogate>,
+    IGeneratedConverter<PeriodChange, PeriodChangeSurrogate>
 {
-    public DebitLimit ConvertFromSurrogate(in DebitLimitSurrogate surrogate) => new(surrogate.Per, surrogate.Amount)
-    {
-        StartDay = surrogate.StartDay,
-        WarnAtPercent = surrogate.WarnAtPercent,
-        CapsIncoming = surrogate.CapsIncoming,
-    };
+    public partial DebitLimit FromSurrogate(DebitLimitSurrogate surrogate);
+    public partial DebitLimitSurrogate ToSurrogate(DebitLimit value);
 
-    public DebitLimitSurrogate ConvertToSurrogate(in DebitLimit value) =>
-        new(value.Per, value.Amount, value.StartDay, value.WarnAtPercent, value.CapsIncoming);
+    public partial DebitLimitUsage FromSurrogate(DebitLimitUsageSurrogate surrogate);
 
-    public DebitLimitUsage ConvertFromSurrogate(in DebitLimitUsageSurrogate surrogate) =>
-        new(surrogate.Per, surrogate.Amount, surrogate.Used, surrogate.ResetsAt)
-        {
-            StartDay = surrogate.StartDay,
-            WarnAtPercent = surrogate.WarnAtPercent,
-            Extra = surrogate.Extra,
-        };
+    [MapperIgnoreSource(nameof(DebitLimitUsage.Left))]
+    public partial DebitLimitUsageSurrogate ToSurrogate(DebitLimitUsage value);
 
-    public DebitLimitUsageSurrogate ConvertToSurrogate(in DebitLimitUsage value) =>
-        new(value.Per, value.Amount, value.Used, value.ResetsAt, value.StartDay, value.WarnAtPercent, value.Extra);
+    public partial AccountDebitLimit FromSurrogate(AccountDebitLimitSurrogate surrogate);
 
-    public AccountDebitLimit ConvertFromSurrogate(in AccountDebitLimitSurrogate surrogate) =>
-        new(surrogate.Account, surrogate.Asset, surrogate.Per, surrogate.Amount, surrogate.Used, surrogate.ResetsAt)
-        {
-            StartDay = surrogate.StartDay,
-            WarnAtPercent = surrogate.WarnAtPercent,
-            Extra = surrogate.Extra,
-        };
+    [MapperIgnoreSource(nameof(AccountDebitLimit.Left))]
+    public partial AccountDebitLimitSurrogate ToSurrogate(AccountDebitLimit value);
 
-    public AccountDebitLimitSurrogate ConvertToSurrogate(in AccountDebitLimit value) => new(
-        value.Account, value.Asset, value.Per, value.Amount, value.Used, value.ResetsAt, value.StartDay, value.WarnAtPercent, value.Extra);
-
-    public PeriodChange ConvertFromSurrogate(in PeriodChangeSurrogate surrogate) =>
-        new(surrogate.Per, surrogate.ResetsAt) { Extra = surrogate.Extra, Reset = surrogate.Reset };
-
-    public PeriodChangeSurrogate ConvertToSurrogate(in PeriodChange value) => new(value.Per, value.ResetsAt, value.Extra, value.Reset);
+    public partial PeriodChange FromSurrogate(PeriodChangeSurrogate surrogate);
+    public partial PeriodChangeSurrogate ToSurrogate(PeriodChange value);
 }

@@ -1,4 +1,5 @@
 using System.Numerics;
+using Riok.Mapperly.Abstractions;
 
 namespace Synod.Grains.Surrogates;
 
@@ -45,126 +46,69 @@ internal record struct ChainPlaceSurrogate(Timestamp Time, int Shard, ulong Inde
 [GenerateSerializer, Immutable, Alias("synod.DateRange")]
 internal record struct DateRangeSurrogate(Timestamp? From, Timestamp? Before);
 
-[RegisterConverter]
-internal sealed class ListConverters :
-    IConverter<AccountFilter, AccountFilterSurrogate>,
-    IConverter<SumFilter, SumFilterSurrogate>,
-    IConverter<AccountList, AccountListSurrogate>,
-    IConverter<ListedAccount, ListedAccountSurrogate>,
-    IConverter<AccountSum, AccountSumSurrogate>,
-    IConverter<ShardSize, ShardSizeSurrogate>,
-    IConverter<ShardSums, ShardSumsSurrogate>,
-    IConverter<PostedLeg, PostedLegSurrogate>,
-    IConverter<TransactionFilter, TransactionFilterSurrogate>,
-    IConverter<TransactionList, TransactionListSurrogate>,
-    IConverter<ChainPlace, ChainPlaceSurrogate>,
-    IConverter<DateRange, DateRangeSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class ListConverters :
+    IGeneratedConverter<AccountFilter, AccountFilterSurrogate>,
+    IGeneratedConverter<SumFilter, SumFilterSurrogate>,
+    IGeneratedConverter<AccountList, AccountListSurrogate>,
+    IGeneratedConverter<ListedAccount, ListedAccountSurrogate>,
+    IGeneratedConverter<AccountSum, AccountSumSurrogate>,
+    IGeneratedConverter<ShardSize, ShardSizeSurrogate>,
+    IGeneratedConverter<ShardSums, ShardSumsSurrogate>,
+    IGeneratedConverter<PostedLeg, PostedLegSurrogate>,
+    IGeneratedConverter<TransactionFilter, TransactionFilterSurrogate>,
+    IGeneratedConverter<TransactionList, TransactionListSurrogate>,
+    IGeneratedConverter<ChainPlace, ChainPlaceSurrogate>,
+    IGeneratedConverter<DateRange, DateRangeSurrogate>
 {
-    public AccountFilter ConvertFromSurrogate(in AccountFilterSurrogate surrogate) => new(surrogate.Prefix, surrogate.Asset)
-    {
-        Heights = Heights.Of(surrogate.Heights),
-        Search = surrogate.Search ?? "",
-        Text = surrogate.Text ?? "",
-        Metadata = surrogate.Metadata ?? Metadata.None,
-    };
+    public partial AccountFilter FromSurrogate(AccountFilterSurrogate surrogate);
+    public partial AccountFilterSurrogate ToSurrogate(AccountFilter value);
 
-    public AccountFilterSurrogate ConvertToSurrogate(in AccountFilter value) =>
-        new(value.Prefix, value.Asset, value.Heights?.ToArray(), value.Search, value.Text, value.Metadata.IsEmpty ? null : value.Metadata);
+    public partial SumFilter FromSurrogate(SumFilterSurrogate surrogate);
+    public partial SumFilterSurrogate ToSurrogate(SumFilter value);
 
-    public SumFilter ConvertFromSurrogate(in SumFilterSurrogate surrogate) =>
-        new(surrogate.Prefix, surrogate.Parts, surrogate.At, surrogate.EffectiveBefore)
-        {
-            MostSums = surrogate.MostSums,
-            EffectiveFrom = surrogate.EffectiveFrom,
-            Under = surrogate.Under is { } under ? new(under) : null,
-        };
+    public partial AccountList FromSurrogate(AccountListSurrogate surrogate);
+    public partial AccountListSurrogate ToSurrogate(AccountList value);
 
-    public SumFilterSurrogate ConvertToSurrogate(in SumFilter value) =>
-        new(value.Prefix, value.Parts, value.At, value.EffectiveBefore, value.MostSums, value.EffectiveFrom, value.Under?.ToArray());
+    public partial ListedAccount FromSurrogate(ListedAccountSurrogate surrogate);
 
-    public AccountList ConvertFromSurrogate(in AccountListSurrogate surrogate) =>
-        new(surrogate.Accounts, surrogate.Next) { Heights = Heights.Of(surrogate.Heights) };
+    [MapperIgnoreSource(nameof(ListedAccount.Available))]
+    public partial ListedAccountSurrogate ToSurrogate(ListedAccount value);
 
-    public AccountListSurrogate ConvertToSurrogate(in AccountList value) =>
-        new([.. value.Accounts], value.Next, value.Heights?.ToArray());
+    public partial AccountSum FromSurrogate(AccountSumSurrogate surrogate);
 
-    public ListedAccount ConvertFromSurrogate(in ListedAccountSurrogate surrogate) =>
-        new(surrogate.Shard, surrogate.Account, surrogate.Holds ?? [])
-        {
-            Metadata = surrogate.Metadata,
-            DebitLimits = surrogate.DebitLimits,
-            Legs = surrogate.Legs,
-        };
+    [MapperIgnoreSource(nameof(AccountSum.Balance))]
+    [MapperIgnoreSource(nameof(AccountSum.Closing))]
+    public partial AccountSumSurrogate ToSurrogate(AccountSum value);
 
-    public ListedAccountSurrogate ConvertToSurrogate(in ListedAccount value) =>
-        new(value.Shard, value.Account, HoldConverters.Sent(value.Holds), value.Metadata, value.DebitLimits?.ToArray(), value.Legs);
+    public partial ShardSize FromSurrogate(ShardSizeSurrogate surrogate);
+    public partial ShardSizeSurrogate ToSurrogate(ShardSize value);
 
-    public AccountSum ConvertFromSurrogate(in AccountSumSurrogate surrogate) => new(
-        surrogate.Group, surrogate.Asset, surrogate.Accounts, new BigInteger(surrogate.Debits), new BigInteger(surrogate.Credits))
-    {
-        Opening = new BigInteger(surrogate.Opening ?? []),
-    };
+    public partial ShardSums FromSurrogate(ShardSumsSurrogate surrogate);
+    public partial ShardSumsSurrogate ToSurrogate(ShardSums value);
 
-    public AccountSumSurrogate ConvertToSurrogate(in AccountSum value) =>
-        new(value.Group, value.Asset, value.Accounts, value.Debits.ToByteArray(), value.Credits.ToByteArray(), value.Opening.ToByteArray());
+    public partial PostedLeg FromSurrogate(PostedLegSurrogate surrogate);
+    public partial PostedLegSurrogate ToSurrogate(PostedLeg value);
 
-    public ShardSize ConvertFromSurrogate(in ShardSizeSurrogate surrogate) => new(surrogate.Entries, surrogate.Pause);
+    public partial TransactionFilter FromSurrogate(TransactionFilterSurrogate surrogate);
+    public partial TransactionFilterSurrogate ToSurrogate(TransactionFilter value);
 
-    public ShardSizeSurrogate ConvertToSurrogate(in ShardSize value) => new(value.Entries, value.Pause);
+    public partial TransactionList FromSurrogate(TransactionListSurrogate surrogate);
+    public partial TransactionListSurrogate ToSurrogate(TransactionList value);
 
-    public ShardSums ConvertFromSurrogate(in ShardSumsSurrogate surrogate) => new(surrogate.Size, surrogate.Sums);
+    public partial ChainPlace FromSurrogate(ChainPlaceSurrogate surrogate);
+    public partial ChainPlaceSurrogate ToSurrogate(ChainPlace value);
 
-    public ShardSumsSurrogate ConvertToSurrogate(in ShardSums value) => new(value.Size, [.. value.Sums]);
+    public partial DateRange FromSurrogate(DateRangeSurrogate surrogate);
+    public partial DateRangeSurrogate ToSurrogate(DateRange value);
 
-    public PostedLeg ConvertFromSurrogate(in PostedLegSurrogate surrogate) => new(
-        surrogate.Position, surrogate.Home, surrogate.Decision, new TransferList(surrogate.Transfers),
-        new ValueList<Asset>(surrogate.Assets), surrogate.EffectiveAt);
+    // A value that an earlier version stored may lack these.
+    private static string OrEmpty(string? text) => text ?? "";
+    private static ValueList<string> OrEmpty(string[]? keys) => new(keys ?? []);
+    private static BigInteger OrZero(byte[]? bytes) => new(bytes ?? []);
 
-    public PostedLegSurrogate ConvertToSurrogate(in PostedLeg value) =>
-        new(value.Position, value.Home, value.Decision, [.. value.Transfers], [.. value.Assets], value.EffectiveAt);
+    private static Metadata OrNone(Metadata? metadata) => metadata ?? Metadata.None;
+    private static Metadata? NullIfEmpty(Metadata metadata) => metadata.IsEmpty ? null : metadata;
 
-    public TransactionFilter ConvertFromSurrogate(in TransactionFilterSurrogate surrogate) => new()
-    {
-        Ids = surrogate.Ids is { } ids ? new(ids) : null,
-        Search = surrogate.Search ?? "",
-        Reference = surrogate.Reference,
-        OriginalReference = surrogate.OriginalReference,
-        Metadata = surrogate.Metadata ?? Metadata.None,
-        Authors = surrogate.Authors is { } authors ? new([.. authors.Select(author => new AuthorId(author))]) : null,
-        Without = new(surrogate.Without ?? []),
-        Status = surrogate.Status,
-        Reversed = surrogate.Reversed,
-        Account = surrogate.Account,
-        Asset = surrogate.Asset,
-        MinAmount = surrogate.MinAmount,
-        MaxAmount = surrogate.MaxAmount,
-        Sum = surrogate.Sum,
-        Dates = surrogate.Dates,
-        Heights = Heights.Of(surrogate.Heights),
-    };
-
-    public TransactionFilterSurrogate ConvertToSurrogate(in TransactionFilter value) => new(
-        value.Reference, value.Metadata.IsEmpty ? null : value.Metadata, value.Status, value.Account, value.Asset, value.MinAmount,
-        value.MaxAmount, value.Dates, value.Heights?.ToArray(), value.Authors?.Select(author => author.Value).ToArray(),
-        [.. value.Without], value.OriginalReference, value.Ids?.ToArray(), value.Search, value.Reversed, value.Sum);
-
-    public TransactionList ConvertFromSurrogate(in TransactionListSurrogate surrogate) =>
-        new(surrogate.Transactions, surrogate.Next) { Heights = Heights.Of(surrogate.Heights) };
-
-    public TransactionListSurrogate ConvertToSurrogate(in TransactionList value) =>
-        new([.. value.Transactions], value.Next, value.Heights?.ToArray());
-
-    public ChainPlace ConvertFromSurrogate(in ChainPlaceSurrogate surrogate) => new(surrogate.Time, surrogate.Shard, surrogate.Index);
-
-    public ChainPlaceSurrogate ConvertToSurrogate(in ChainPlace value) => new(value.Time, value.Shard, value.Index);
-
-    public DateRange ConvertFromSurrogate(in DateRangeSurrogate surrogate) => new(surrogate.From, surrogate.Before);
-
-    public DateRangeSurrogate ConvertToSurrogate(in DateRange value) => new(value.From, value.Before);
-}
-
-/// <summary>The heights of a list as they were sent; a filter for the first page has none.</summary>
-internal static class Heights
-{
-    public static ValueList<ulong>? Of(ulong[]? sent) => sent is null ? null : new ValueList<ulong>(sent);
+    private static ValueList<AuthorId> ToAuthors(UInt128[] numbers) => new([.. numbers.Select(FieldConversions.ToAuthor)]);
 }

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -26,15 +27,15 @@ internal record struct TransferSurrogate(AccountId Debit, AccountId Credit, Amou
 [GenerateSerializer, Immutable, Alias("synod.PendingTerms")]
 internal record struct PendingTermsSurrogate(long? TimeoutSeconds, Timestamp? PostAt);
 
-[RegisterConverter]
-internal sealed class NumberConverters :
+[RegisterConverter, Mapper]
+internal sealed partial class NumberConverters :
     IConverter<Amount, AmountSurrogate>,
     IConverter<Overdraft, OverdraftSurrogate>,
     IConverter<Timestamp, TimestampSurrogate>,
     IConverter<Hash256, Hash256Surrogate>,
-    IConverter<Totals, TotalsSurrogate>,
-    IConverter<Transfer, TransferSurrogate>,
-    IConverter<PendingTerms, PendingTermsSurrogate>
+    IGeneratedConverter<Totals, TotalsSurrogate>,
+    IGeneratedConverter<Transfer, TransferSurrogate>,
+    IGeneratedConverter<PendingTerms, PendingTermsSurrogate>
 {
     public Amount ConvertFromSurrogate(in AmountSurrogate surrogate) => new(surrogate.Value);
 
@@ -52,19 +53,12 @@ internal sealed class NumberConverters :
 
     public Hash256Surrogate ConvertToSurrogate(in Hash256 value) => new(value.ToArray());
 
-    public Totals ConvertFromSurrogate(in TotalsSurrogate surrogate) =>
-        new(surrogate.DebitsPosted, surrogate.CreditsPosted, surrogate.DebitsPending, surrogate.CreditsPending);
+    public partial Totals FromSurrogate(TotalsSurrogate surrogate);
+    public partial TotalsSurrogate ToSurrogate(Totals value);
 
-    public TotalsSurrogate ConvertToSurrogate(in Totals value) =>
-        new(value.DebitsPosted, value.CreditsPosted, value.DebitsPending, value.CreditsPending);
+    public partial Transfer FromSurrogate(TransferSurrogate surrogate);
+    public partial TransferSurrogate ToSurrogate(Transfer value);
 
-    public Transfer ConvertFromSurrogate(in TransferSurrogate surrogate) =>
-        new(surrogate.Debit, surrogate.Credit, surrogate.Amount);
-
-    public TransferSurrogate ConvertToSurrogate(in Transfer value) => new(value.Debit, value.Credit, value.Amount);
-
-    public PendingTerms ConvertFromSurrogate(in PendingTermsSurrogate surrogate) =>
-        new(surrogate.TimeoutSeconds) { PostAt = surrogate.PostAt };
-
-    public PendingTermsSurrogate ConvertToSurrogate(in PendingTerms value) => new(value.TimeoutSeconds, value.PostAt);
+    public partial PendingTerms FromSurrogate(PendingTermsSurrogate surrogate);
+    public partial PendingTermsSurrogate ToSurrogate(PendingTerms value);
 }

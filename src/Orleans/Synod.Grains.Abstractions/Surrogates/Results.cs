@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -32,72 +33,48 @@ internal record struct ResultRunSurrogate(EntryPlace First, ReadOnlyMemory<byte>
 [GenerateSerializer, Immutable, Alias("synod.CommandResults")]
 internal record struct CommandResultsSurrogate(ResultRun[] Runs);
 
-[RegisterConverter]
-internal sealed class ResultConverters :
-    IConverter<EntryPlace, EntryPlaceSurrogate>,
-    IConverter<Refusal, RefusalSurrogate>,
-    IConverter<CommandResult.Done, DoneSurrogate>,
-    IConverter<CommandResult.Refused, RefusedSurrogate>,
-    IConverter<CommandResult.Previewed, PreviewedSurrogate>,
-    IConverter<CommandResult.Failed, FailedSurrogate>,
-    IConverter<LedgerCreation, LedgerCreationSurrogate>,
-    IConverter<ResultRun, ResultRunSurrogate>,
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class ResultConverters :
+    IGeneratedConverter<EntryPlace, EntryPlaceSurrogate>,
+    IGeneratedConverter<Refusal, RefusalSurrogate>,
+    IGeneratedConverter<CommandResult.Done, DoneSurrogate>,
+    IGeneratedConverter<CommandResult.Refused, RefusedSurrogate>,
+    IGeneratedConverter<CommandResult.Previewed, PreviewedSurrogate>,
+    IGeneratedConverter<CommandResult.Failed, FailedSurrogate>,
+    IGeneratedConverter<LedgerCreation, LedgerCreationSurrogate>,
+    IGeneratedConverter<ResultRun, ResultRunSurrogate>,
     IConverter<CommandResults, CommandResultsSurrogate>
 {
-    public EntryPlace ConvertFromSurrogate(in EntryPlaceSurrogate surrogate) =>
-        new(surrogate.Shard, surrogate.Height, surrogate.Index, surrogate.Timestamp);
+    public partial EntryPlace FromSurrogate(EntryPlaceSurrogate surrogate);
+    public partial EntryPlaceSurrogate ToSurrogate(EntryPlace value);
 
-    public EntryPlaceSurrogate ConvertToSurrogate(in EntryPlace value) =>
-        new(value.Shard, value.Height, value.Index, value.Timestamp);
+    public partial Refusal FromSurrogate(RefusalSurrogate surrogate);
 
-    public Refusal ConvertFromSurrogate(in RefusalSurrogate surrogate) => new(surrogate.Code, surrogate.Detail)
-    {
-        Held = surrogate.Held,
-        Item = surrogate.Item,
-        Explanation = surrogate.Explanation,
-        Lacking = surrogate.Lacking,
-        ReplacedBy = surrogate.ReplacedBy,
-        Remaining = surrogate.Remaining is { } remaining ? new ValueList<Amount>(remaining) : null,
-        DebitLimit = surrogate.DebitLimit,
-    };
+    [MapperIgnoreSource(nameof(Refusal.MayPass))]
+    public partial RefusalSurrogate ToSurrogate(Refusal value);
 
-    public RefusalSurrogate ConvertToSurrogate(in Refusal value) => new(
-        value.Code, value.Detail, value.Held, value.Item, value.Explanation, value.Lacking, value.ReplacedBy, value.Remaining?.ToArray(),
-        value.DebitLimit);
+    public partial CommandResult.Done FromSurrogate(DoneSurrogate surrogate);
+    public partial DoneSurrogate ToSurrogate(CommandResult.Done value);
 
-    public CommandResult.Done ConvertFromSurrogate(in DoneSurrogate surrogate) =>
-        new(surrogate.Place, surrogate.IsRepeat) { Leaf = surrogate.Leaf, Transaction = surrogate.Transaction };
+    public partial CommandResult.Refused FromSurrogate(RefusedSurrogate surrogate);
+    public partial RefusedSurrogate ToSurrogate(CommandResult.Refused value);
 
-    public DoneSurrogate ConvertToSurrogate(in CommandResult.Done value) =>
-        new(value.Place, value.IsRepeat, value.Leaf, value.Transaction);
+    [MapProperty(nameof(PreviewedSurrogate.IsPending), nameof(CommandResult.Previewed.Reserves))]
+    public partial CommandResult.Previewed FromSurrogate(PreviewedSurrogate surrogate);
 
-    public CommandResult.Refused ConvertFromSurrogate(in RefusedSurrogate surrogate) => new(surrogate.Why);
+    [MapProperty(nameof(CommandResult.Previewed.Reserves), nameof(PreviewedSurrogate.IsPending))]
+    public partial PreviewedSurrogate ToSurrogate(CommandResult.Previewed value);
 
-    public RefusedSurrogate ConvertToSurrogate(in CommandResult.Refused value) => new(value.Why);
+    public partial CommandResult.Failed FromSurrogate(FailedSurrogate surrogate);
+    public partial FailedSurrogate ToSurrogate(CommandResult.Failed value);
 
-    public CommandResult.Previewed ConvertFromSurrogate(in PreviewedSurrogate surrogate) =>
-        new(surrogate.Transfers, surrogate.Accounts, surrogate.IsRepeat)
-        {
-            GrantChanges = surrogate.GrantChanges,
-            Reserves = surrogate.IsPending,
-            Lapses = surrogate.Lapses,
-        };
+    public partial LedgerCreation FromSurrogate(LedgerCreationSurrogate surrogate);
+    public partial LedgerCreationSurrogate ToSurrogate(LedgerCreation value);
 
-    public PreviewedSurrogate ConvertToSurrogate(in CommandResult.Previewed value) => new(
-        [.. value.Transfers], [.. value.Accounts], value.IsRepeat, value.GrantChanges?.ToArray(), value.Reserves, value.Lapses?.ToArray());
+    public partial ResultRun FromSurrogate(ResultRunSurrogate surrogate);
 
-    public CommandResult.Failed ConvertFromSurrogate(in FailedSurrogate surrogate) => new(surrogate.Why);
-
-    public FailedSurrogate ConvertToSurrogate(in CommandResult.Failed value) => new(value.Why);
-
-    public LedgerCreation ConvertFromSurrogate(in LedgerCreationSurrogate surrogate) =>
-        new(surrogate.Ledger, surrogate.Result);
-
-    public LedgerCreationSurrogate ConvertToSurrogate(in LedgerCreation value) => new(value.Ledger, value.Result);
-
-    public ResultRun ConvertFromSurrogate(in ResultRunSurrogate surrogate) => new(surrogate.First, surrogate.Leaves, surrogate.Other);
-
-    public ResultRunSurrogate ConvertToSurrogate(in ResultRun value) => new(value.First, value.Leaves, value.Other);
+    [MapperIgnoreSource(nameof(ResultRun.Count))]
+    public partial ResultRunSurrogate ToSurrogate(ResultRun value);
 
     public CommandResults ConvertFromSurrogate(in CommandResultsSurrogate surrogate) => CommandResults.Of(surrogate.Runs);
 

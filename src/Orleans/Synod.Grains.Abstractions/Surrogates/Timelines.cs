@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -11,20 +12,18 @@ internal record struct SetbackSurrogate(Timeline Timeline, Timestamp Began, ulon
 [GenerateSerializer, Immutable, Alias("synod.HistoryLost")]
 internal record struct HistoryLostSurrogate(string Message, ulong[]? After);
 
-[RegisterConverter]
-internal sealed class TimelineConverters :
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class TimelineConverters :
     IConverter<Timeline, TimelineSurrogate>,
-    IConverter<Setback, SetbackSurrogate>,
+    IGeneratedConverter<Setback, SetbackSurrogate>,
     IConverter<HistoryLostException, HistoryLostSurrogate>
 {
     public Timeline ConvertFromSurrogate(in TimelineSurrogate surrogate) => new(surrogate.Value);
 
     public TimelineSurrogate ConvertToSurrogate(in Timeline value) => new(value.Value);
 
-    public Setback ConvertFromSurrogate(in SetbackSurrogate surrogate) =>
-        new(surrogate.Timeline, surrogate.Began, new(surrogate.KeptEntries));
-
-    public SetbackSurrogate ConvertToSurrogate(in Setback value) => new(value.Timeline, value.Began, [.. value.KeptEntries]);
+    public partial Setback FromSurrogate(SetbackSurrogate surrogate);
+    public partial SetbackSurrogate ToSurrogate(Setback value);
 
     public HistoryLostException ConvertFromSurrogate(in HistoryLostSurrogate surrogate) =>
         new(surrogate.Message) { After = surrogate.After };

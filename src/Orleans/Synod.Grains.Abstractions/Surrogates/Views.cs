@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -78,166 +79,114 @@ internal record struct RefundSurrogate(Transfer[] Original, Amount[] Before, Amo
 [GenerateSerializer, Immutable, Alias("synod.BalanceProof")]
 internal record struct BalanceProofSurrogate(string? File, string? Problem);
 
-[RegisterConverter]
-internal sealed class ViewConverters :
-    IConverter<Seen, SeenSurrogate>,
-    IConverter<LedgerInfo, LedgerInfoSurrogate>,
-    IConverter<LedgerView, LedgerViewSurrogate>,
-    IConverter<ShardHead, ShardHeadSurrogate>,
-    IConverter<AsOf, AsOfSurrogate>,
-    IConverter<Account, AccountSurrogate>,
-    IConverter<AccountChange, AccountChangeSurrogate>,
-    IConverter<AccountView, AccountViewSurrogate>,
-    IConverter<StatementPage, StatementPageSurrogate>,
-    IConverter<Past, PastSurrogate>,
-    IConverter<PastAccounts, PastAccountsSurrogate>,
-    IConverter<ShardCut, ShardCutSurrogate>,
-    IConverter<StatementEntry, StatementEntrySurrogate>,
-    IConverter<TransactionView, TransactionViewSurrogate>,
-    IConverter<Refund, RefundSurrogate>,
-    IConverter<BalanceProof, BalanceProofSurrogate>
+[RegisterConverter, Mapper, UseStaticMapper(typeof(FieldConversions))]
+internal sealed partial class ViewConverters :
+    IGeneratedConverter<Seen, SeenSurrogate>,
+    IGeneratedConverter<LedgerInfo, LedgerInfoSurrogate>,
+    IGeneratedConverter<LedgerView, LedgerViewSurrogate>,
+    IGeneratedConverter<ShardHead, ShardHeadSurrogate>,
+    IGeneratedConverter<AsOf, AsOfSurrogate>,
+    IGeneratedConverter<Account, AccountSurrogate>,
+    IGeneratedConverter<AccountChange, AccountChangeSurrogate>,
+    IGeneratedConverter<AccountView, AccountViewSurrogate>,
+    IGeneratedConverter<StatementPage, StatementPageSurrogate>,
+    IGeneratedConverter<Past, PastSurrogate>,
+    IGeneratedConverter<PastAccounts, PastAccountsSurrogate>,
+    IGeneratedConverter<ShardCut, ShardCutSurrogate>,
+    IGeneratedConverter<StatementEntry, StatementEntrySurrogate>,
+    IGeneratedConverter<TransactionView, TransactionViewSurrogate>,
+    IGeneratedConverter<Refund, RefundSurrogate>,
+    IGeneratedConverter<BalanceProof, BalanceProofSurrogate>
 {
-    public Seen ConvertFromSurrogate(in SeenSurrogate surrogate) => new(surrogate.Shard, surrogate.Height, surrogate.Hash);
+    public partial Seen FromSurrogate(SeenSurrogate surrogate);
+    public partial SeenSurrogate ToSurrogate(Seen value);
 
-    public SeenSurrogate ConvertToSurrogate(in Seen value) => new(value.Shard, value.Height, value.Hash);
+    // Only a consortium's own process sets the members, so no grain call carries them.
+    [MapperIgnoreTarget(nameof(LedgerInfo.Members))]
+    [MapProperty(nameof(LedgerInfoSurrogate.TimeZone), nameof(LedgerInfo.TimeZone), Use = nameof(OrUtc))]
+    [MapPropertyFromSource(nameof(LedgerInfo.FirstSet), Use = nameof(FirstSetOf))]
+    public partial LedgerInfo FromSurrogate(LedgerInfoSurrogate surrogate);
 
-    public LedgerInfo ConvertFromSurrogate(in LedgerInfoSurrogate surrogate) =>
-        new(surrogate.Name, surrogate.Shards, surrogate.CreatedAt)
-        {
-            TimeZone = surrogate.TimeZone ?? LedgerCalendar.Utc,
-            Together = surrogate.Together,
-            FirstSet = new AcceptorSetId(surrogate.Store, surrogate.FirstSet),
-            Deletion = surrogate.Deletion is { } bytes ? LedgerDeletion.Decode(bytes) : null,
-            MarksEventIds = surrogate.MarksEventIds,
-        };
-
-    public LedgerInfoSurrogate ConvertToSurrogate(in LedgerInfo value) => new(
+    public LedgerInfoSurrogate ToSurrogate(LedgerInfo value) => new(
         value.Name, value.Shards, value.CreatedAt, value.TimeZone, value.Together, value.FirstSet.Store, value.FirstSet.Number,
         value.Deletion?.Encode(), value.MarksEventIds);
 
-    public LedgerView ConvertFromSurrogate(in LedgerViewSurrogate surrogate) =>
-        new(surrogate.Info, surrogate.Heads) { Setbacks = surrogate.Setbacks };
+    public partial LedgerView FromSurrogate(LedgerViewSurrogate surrogate);
 
-    public LedgerViewSurrogate ConvertToSurrogate(in LedgerView value) => new(value.Info, [.. value.Heads], value.Setbacks?.ToArray());
+    [MapperIgnoreSource(nameof(LedgerView.ClosedBefore))]
+    public partial LedgerViewSurrogate ToSurrogate(LedgerView value);
 
-    public ShardHead ConvertFromSurrogate(in ShardHeadSurrogate surrogate) => new(
-        surrogate.Seen, surrogate.Entries, surrogate.Root, surrogate.StateDigest, surrogate.Timestamp, surrogate.Accounts)
-    {
-        Closing = new Closing(surrogate.ClosedBefore, surrogate.SettledBefore, surrogate.ClosedAt),
-        Timeline = new(surrogate.Timeline),
-        Now = surrogate.Now,
-        AheadOfClock = surrogate.AheadOfClock,
-        State = surrogate.State,
-    };
+    [MapPropertyFromSource(nameof(ShardHead.Closing), Use = nameof(ClosingOf))]
+    public partial ShardHead FromSurrogate(ShardHeadSurrogate surrogate);
 
-    public ShardHeadSurrogate ConvertToSurrogate(in ShardHead value) =>
-        new(
-            value.Seen, value.Entries, value.Root, value.StateDigest, value.Timestamp, value.Accounts, value.Closing.Before,
-            value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock, value.Timeline.Value, value.State);
+    public ShardHeadSurrogate ToSurrogate(ShardHead value) => new(
+        value.Seen, value.Entries, value.Root, value.StateDigest, value.Timestamp, value.Accounts, value.Closing.Before,
+        value.Closing.SettledBefore, value.Closing.Index, value.Now, value.AheadOfClock, value.Timeline.Value, value.State);
 
-    public AsOf ConvertFromSurrogate(in AsOfSurrogate surrogate) => new(surrogate.Height, surrogate.Time);
+    public partial AsOf FromSurrogate(AsOfSurrogate surrogate);
+    public partial AsOfSurrogate ToSurrogate(AsOf value);
 
-    public AsOfSurrogate ConvertToSurrogate(in AsOf value) => new(value.Height, value.Time);
+    public partial Account FromSurrogate(AccountSurrogate surrogate);
 
-    public Account ConvertFromSurrogate(in AccountSurrogate surrogate) => new(
-        surrogate.Id, surrogate.Asset, surrogate.NormalSide, surrogate.Overdraft, surrogate.OpenedAt, surrogate.Totals)
-    {
-        Status = surrogate.Status,
-        Change = surrogate.Change,
-    };
+    [MapperIgnoreSource(nameof(Account.Revision))]
+    [MapperIgnoreSource(nameof(Account.IsWithinOverdraft))]
+    public partial AccountSurrogate ToSurrogate(Account value);
 
-    public AccountSurrogate ConvertToSurrogate(in Account value) =>
-        new(value.Id, value.Asset, value.NormalSide, value.Overdraft, value.OpenedAt, value.Totals, value.Status, value.Change);
+    public partial AccountChange FromSurrogate(AccountChangeSurrogate surrogate);
+    public partial AccountChangeSurrogate ToSurrogate(AccountChange value);
 
-    public AccountChange ConvertFromSurrogate(in AccountChangeSurrogate surrogate) =>
-        new(surrogate.Revision, surrogate.Index, surrogate.MetadataIndex);
+    public partial AccountView FromSurrogate(AccountViewSurrogate surrogate);
 
-    public AccountChangeSurrogate ConvertToSurrogate(in AccountChange value) => new(value.Revision, value.Index, value.MetadataIndex);
+    [MapperIgnoreSource(nameof(AccountView.Balance))]
+    public partial AccountViewSurrogate ToSurrogate(AccountView value);
 
-    public AccountView ConvertFromSurrogate(in AccountViewSurrogate surrogate) => new(
-        surrogate.Account, surrogate.OpenedAt, surrogate.Metadata,
-        surrogate.MetadataSalt is { } salt ? salt : default(ReadOnlyMemory<byte>?), surrogate.Seen)
-    {
-        Holds = surrogate.Holds ?? [],
-        Reserved = surrogate.Reserved ?? [],
-        Legs = surrogate.Legs,
-        Grants = surrogate.Grants ?? [],
-        DebitLimits = surrogate.DebitLimits ?? [],
-    };
+    [MapPropertyFromSource(nameof(StatementPage.Period), Use = nameof(PeriodOf))]
+    public partial StatementPage FromSurrogate(StatementPageSurrogate surrogate);
 
-    public AccountViewSurrogate ConvertToSurrogate(in AccountView value) => new(
-        value.Account, value.OpenedAt, value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, HoldConverters.Sent(value.Holds),
-        HoldConverters.Sent(value.Reserved), value.Grants.Count == 0 ? null : [.. value.Grants],
-        value.DebitLimits.Count == 0 ? null : [.. value.DebitLimits], value.Legs);
+    [MapNestedProperties(nameof(StatementPage.Period))]
+    public partial StatementPageSurrogate ToSurrogate(StatementPage value);
 
-    public StatementPage ConvertFromSurrogate(in StatementPageSurrogate surrogate) =>
-        new(surrogate.Account, surrogate.Lines, surrogate.Next, surrogate.Seen)
-        {
-            Holds = surrogate.Holds ?? [],
-            Legs = surrogate.Legs,
-            Period = surrogate is { Opening: { } opening, Closing: { } closing } ? new StatementPeriod(opening, closing) : null,
-        };
+    public partial Past FromSurrogate(PastSurrogate surrogate);
+    public partial PastSurrogate ToSurrogate(Past value);
 
-    public StatementPageSurrogate ConvertToSurrogate(in StatementPage value) => new(
-        value.Account, [.. value.Lines], value.Next, value.Seen, HoldConverters.Sent(value.Holds), value.Period?.Opening,
-        value.Period?.Closing, value.Legs);
+    public partial PastAccounts FromSurrogate(PastAccountsSurrogate surrogate);
+    public partial PastAccountsSurrogate ToSurrogate(PastAccounts value);
 
-    public Past ConvertFromSurrogate(in PastSurrogate surrogate) => new(surrogate.Before, surrogate.Known);
+    public partial ShardCut FromSurrogate(ShardCutSurrogate surrogate);
+    public partial ShardCutSurrogate ToSurrogate(ShardCut value);
 
-    public PastSurrogate ConvertToSurrogate(in Past value) => new(value.Before, [.. value.Known]);
+    public partial StatementEntry FromSurrogate(StatementEntrySurrogate surrogate);
+    public partial StatementEntrySurrogate ToSurrogate(StatementEntry value);
 
-    public PastAccounts ConvertFromSurrogate(in PastAccountsSurrogate surrogate) => new(surrogate.Accounts, surrogate.Known);
+    public partial TransactionView FromSurrogate(TransactionViewSurrogate surrogate);
 
-    public PastAccountsSurrogate ConvertToSurrogate(in PastAccounts value) => new([.. value.Accounts], [.. value.Known]);
+    [MapperIgnoreSource(nameof(TransactionView.Status))]
+    public partial TransactionViewSurrogate ToSurrogate(TransactionView value);
 
-    public ShardCut ConvertFromSurrogate(in ShardCutSurrogate surrogate) =>
-        new(surrogate.First, surrogate.Size, surrogate.Last) { Timeline = new(surrogate.Timeline) };
+    public partial Refund FromSurrogate(RefundSurrogate surrogate);
 
-    public ShardCutSurrogate ConvertToSurrogate(in ShardCut value) => new(value.First, value.Size, value.Last, value.Timeline.Value);
+    [MapperIgnoreSource(nameof(Refund.SoFar))]
+    [MapperIgnoreSource(nameof(Refund.Left))]
+    [MapperIgnoreSource(nameof(Refund.IsLast))]
+    [MapperIgnoreSource(nameof(Refund.Transfers))]
+    public partial RefundSurrogate ToSurrogate(Refund value);
 
-    public StatementEntry ConvertFromSurrogate(in StatementEntrySurrogate surrogate) =>
-        new(surrogate.Place, surrogate.Entry, surrogate.Before, surrogate.After)
-        {
-            Reference = surrogate.Reference,
-            OtherSide = surrogate.OtherSide ?? [],
-            Home = surrogate.Home,
-            DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
-        };
+    public partial BalanceProof FromSurrogate(BalanceProofSurrogate surrogate);
+    public partial BalanceProofSurrogate ToSurrogate(BalanceProof value);
 
-    public StatementEntrySurrogate ConvertToSurrogate(in StatementEntry value) =>
-        new(
-            value.Place, value.Entry, value.Before, value.After, value.Reference,
-            value.OtherSide.Count == 0 ? null : [.. value.OtherSide], value.Home, value.DroppedAccounts?.ToArray());
+    [UserMapping(Default = false)]
+    private static string OrUtc(string? timeZone) => timeZone ?? LedgerCalendar.Utc;
 
-    public TransactionView ConvertFromSurrogate(in TransactionViewSurrogate surrogate) => new(
-        surrogate.Creation, surrogate.CreatedIn, surrogate.Resolution, surrogate.ResolvedIn, surrogate.ReversedBy,
-        surrogate.Metadata, surrogate.MetadataSalt is { } salt ? salt : default(ReadOnlyMemory<byte>?), surrogate.Seen)
-    {
-        Accounts = surrogate.Accounts,
-        Assets = surrogate.Assets is { } assets ? new ValueList<Asset>(assets) : null,
-        Reversals = surrogate.Reversals ?? [],
-        OriginalReference = surrogate.OriginalReference,
-        Refunded = surrogate.Refunded,
-        Remaining = surrogate.Remaining is { } remaining ? new ValueList<Amount>(remaining) : null,
-        DroppedAccounts = surrogate.DroppedAccounts is { } dropped ? new ValueList<AccountId>(dropped) : null,
-        Revision = surrogate.Revision,
-        RefundedAmounts = surrogate.RefundedAmounts is { } refunded ? new ValueList<Amount>(refunded) : null,
-    };
+    private static AcceptorSetId FirstSetOf(in LedgerInfoSurrogate surrogate) => new(surrogate.Store, surrogate.FirstSet);
 
-    public TransactionViewSurrogate ConvertToSurrogate(in TransactionView value) => new(
-        value.Creation, value.CreatedIn, value.Resolution, value.ResolvedIn, value.ReversedBy,
-        value.Metadata, value.MetadataSalt?.ToArray(), value.Seen, value.Assets?.ToArray(),
-        value.Reversals.Count == 0 ? null : [.. value.Reversals], value.Refunded, value.Accounts?.ToArray(), value.Revision,
-        value.RefundedAmounts?.ToArray(), value.OriginalReference, value.Remaining?.ToArray(), value.DroppedAccounts?.ToArray());
+    // Mapperly would copy an array whose items may be null.
+    internal static IReadOnlyList<AccountView?> AsList(AccountView?[] accounts) => accounts;
 
-    public Refund ConvertFromSurrogate(in RefundSurrogate surrogate) => new(
-        new TransferList(surrogate.Original), new ValueList<Amount>(surrogate.Before), new ValueList<Amount>(surrogate.Now),
-        surrogate.Previous);
+    private static LedgerDeletion ToDeletion(byte[] bytes) => LedgerDeletion.Decode(bytes);
 
-    public RefundSurrogate ConvertToSurrogate(in Refund value) =>
-        new([.. value.Original], [.. value.Before], [.. value.Now], value.Previous);
+    private static Closing ClosingOf(in ShardHeadSurrogate surrogate) =>
+        new(surrogate.ClosedBefore, surrogate.SettledBefore, surrogate.ClosedAt);
 
-    public BalanceProof ConvertFromSurrogate(in BalanceProofSurrogate surrogate) => new(surrogate.File, surrogate.Problem);
-
-    public BalanceProofSurrogate ConvertToSurrogate(in BalanceProof value) => new(value.File, value.Problem);
+    private static StatementPeriod? PeriodOf(in StatementPageSurrogate surrogate) =>
+        surrogate is { Opening: { } opening, Closing: { } closing } ? new StatementPeriod(opening, closing) : null;
 }

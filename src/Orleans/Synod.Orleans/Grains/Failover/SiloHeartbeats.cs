@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Riok.Mapperly.Abstractions;
+using Synod.Grains.Surrogates;
 
 namespace Synod.Grains;
 
@@ -271,25 +273,25 @@ internal readonly record struct HeartbeatSurrogate(
     string[]? OutageSilos, int[]? OutageNumbers, int[]? OutageStages, string? Sender, long StateLimit, long StateBytes,
     bool IsShortOfMemory);
 
-[RegisterConverter]
-internal sealed class HeartbeatConverter : IConverter<Heartbeat, HeartbeatSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class HeartbeatConverter : IGeneratedConverter<Heartbeat, HeartbeatSurrogate>
 {
-    public Heartbeat ConvertFromSurrogate(in HeartbeatSurrogate surrogate) => new(
-        new Demotions(surrogate.Version, [.. surrogate.Silos.Zip(surrogate.Reasons, (silo, reason) => new Demotion(silo, reason))]),
-        surrogate.CanTakeOver, surrogate.Clock)
-    {
-        NewestBlock = surrogate.NewestBlock,
-        Memory = surrogate.Sender is { } sender
-            ? new MemoryReport(sender, surrogate.StateLimit, surrogate.StateBytes) { IsShort = surrogate.IsShortOfMemory }
+    public Heartbeat FromSurrogate(HeartbeatSurrogate surrogate) => Map(
+        surrogate,
+        list: new(surrogate.Version, [.. surrogate.Silos.Zip(surrogate.Reasons, (silo, reason) => new Demotion(silo, reason))]),
+        memory: surrogate.Sender is { } sender
+            ? new(sender, surrogate.StateLimit, surrogate.StateBytes) { IsShort = surrogate.IsShortOfMemory }
             : null,
-        Outages =
+        outages:
         [
             .. (surrogate.OutageSilos ?? []).Zip(surrogate.OutageNumbers ?? [], surrogate.OutageStages ?? [])
                 .Select(one => new SiloOutage(one.First, one.Second, (OutageStage)one.Third)),
-        ],
-    };
+        ]);
 
-    public HeartbeatSurrogate ConvertToSurrogate(in Heartbeat value) => new(
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial Heartbeat Map(HeartbeatSurrogate surrogate, Demotions list, MemoryReport? memory, IReadOnlyList<SiloOutage> outages);
+
+    public HeartbeatSurrogate ToSurrogate(Heartbeat value) => new(
         value.List.Version, [.. value.List.Silos.Select(one => one.Silo)], [.. value.List.Silos.Select(one => one.Reason)],
         value.CanTakeOver, value.Clock, value.NewestBlock,
         [.. value.Outages.Select(one => one.Silo)], [.. value.Outages.Select(one => one.Number)],

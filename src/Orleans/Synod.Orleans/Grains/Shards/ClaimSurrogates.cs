@@ -1,3 +1,5 @@
+using Riok.Mapperly.Abstractions;
+
 namespace Synod.Grains.Surrogates;
 
 // The serialized forms of a command's Validity, and of the messages of the id register, which keeps transaction ids unique across shards.
@@ -19,43 +21,34 @@ internal record struct IdClaimSurrogate(long Term, long Number, ulong[] Heights,
 [GenerateSerializer, Immutable, Alias("synod.IdRelease")]
 internal record struct IdReleaseSurrogate(long Term, long Number, ulong[] Heights, int[] Unknown, bool IsTermOver);
 
-[RegisterConverter]
-internal sealed class ClaimConverters :
-    IConverter<Validity, ValiditySurrogate>,
-    IConverter<LeaderTime, LeaderTimeSurrogate>,
-    IConverter<IdsAndHomes, IdsAndHomesSurrogate>,
-    IConverter<IdClaim, IdClaimSurrogate>,
-    IConverter<IdRelease, IdReleaseSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class ClaimConverters :
+    IGeneratedConverter<Validity, ValiditySurrogate>,
+    IGeneratedConverter<LeaderTime, LeaderTimeSurrogate>,
+    IGeneratedConverter<IdsAndHomes, IdsAndHomesSurrogate>,
+    IGeneratedConverter<IdClaim, IdClaimSurrogate>,
+    IGeneratedConverter<IdRelease, IdReleaseSurrogate>
 {
-    public Validity ConvertFromSurrogate(in ValiditySurrogate surrogate) =>
-        new(surrogate.Term, surrogate.NotAfter)
-        {
-            IsAtomic = surrogate.IsAtomic,
-            IsPreview = surrogate.IsPreview,
-            IsRider = surrogate.IsRider,
-            BorrowedTime = surrogate.BorrowedTime,
-            IsGathered = surrogate.IsGathered,
-        };
+    // The callback stays in the caller's process.
+    [MapperIgnoreTarget(nameof(Validity.OnFinal))]
+    public partial Validity FromSurrogate(ValiditySurrogate surrogate);
 
-    public ValiditySurrogate ConvertToSurrogate(in Validity value) =>
-        new(value.Term, value.NotAfter, value.IsAtomic, value.IsPreview, value.IsRider, value.BorrowedTime, value.IsGathered);
+    [MapperIgnoreSource(nameof(Validity.OnFinal))]
+    [MapperIgnoreSource(nameof(Validity.IsIndivisible))]
+    public partial ValiditySurrogate ToSurrogate(Validity value);
 
-    public LeaderTime ConvertFromSurrogate(in LeaderTimeSurrogate surrogate) => new(surrogate.Process, surrogate.Time, surrogate.Steady);
+    public partial LeaderTime FromSurrogate(LeaderTimeSurrogate surrogate);
+    public partial LeaderTimeSurrogate ToSurrogate(LeaderTime value);
 
-    public LeaderTimeSurrogate ConvertToSurrogate(in LeaderTime value) => new(value.Process, value.Time, value.Steady);
+    public partial IdsAndHomes FromSurrogate(IdsAndHomesSurrogate surrogate);
+    public partial IdsAndHomesSurrogate ToSurrogate(IdsAndHomes value);
 
-    public IdsAndHomes ConvertFromSurrogate(in IdsAndHomesSurrogate surrogate) => new(surrogate.Hashes, surrogate.Homes);
+    public partial IdClaim FromSurrogate(IdClaimSurrogate surrogate);
+    public partial IdClaimSurrogate ToSurrogate(IdClaim value);
 
-    public IdsAndHomesSurrogate ConvertToSurrogate(in IdsAndHomes value) => new(value.Hashes.ToArray(), value.Homes);
+    public partial IdRelease FromSurrogate(IdReleaseSurrogate surrogate);
+    public partial IdReleaseSurrogate ToSurrogate(IdRelease value);
 
-    public IdClaim ConvertFromSurrogate(in IdClaimSurrogate surrogate) =>
-        new(surrogate.Term, surrogate.Number, surrogate.Heights, surrogate.Denied);
-
-    public IdClaimSurrogate ConvertToSurrogate(in IdClaim value) => new(value.Term, value.Number, [.. value.Heights], [.. value.Denied]);
-
-    public IdRelease ConvertFromSurrogate(in IdReleaseSurrogate surrogate) =>
-        new(surrogate.Term, surrogate.Number, surrogate.Heights, surrogate.Unknown, surrogate.IsTermOver);
-
-    public IdReleaseSurrogate ConvertToSurrogate(in IdRelease value) =>
-        new(value.Term, value.Number, [.. value.Heights], [.. value.Unknown], value.IsTermOver);
+    private static ReadOnlyMemory<ulong> ToMemory(ulong[] hashes) => hashes;
+    private static ulong[] ToArray(ReadOnlyMemory<ulong> hashes) => hashes.ToArray();
 }

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Proofs;
 
 namespace Synod.Grains.Surrogates;
@@ -35,55 +36,59 @@ internal record struct LedShardSurrogate(
 [GenerateSerializer, Immutable, Alias("synod.ShardLag")]
 internal record struct ShardLagSurrogate(LedgerName Ledger, int Shard, string Silo, ulong Height, ulong Tip, bool Answers);
 
-[RegisterConverter]
-internal sealed class ShardLagConverter : IConverter<ShardLag, ShardLagSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class ShardLagConverter : IGeneratedConverter<ShardLag, ShardLagSurrogate>
 {
-    public ShardLag ConvertFromSurrogate(in ShardLagSurrogate surrogate) =>
-        new(new ShardKey(surrogate.Ledger, surrogate.Shard), surrogate.Silo, surrogate.Height, surrogate.Tip, surrogate.Answers);
+    public ShardLag FromSurrogate(ShardLagSurrogate surrogate) => Map(surrogate, shard: new(surrogate.Ledger, surrogate.Shard));
 
-    public ShardLagSurrogate ConvertToSurrogate(in ShardLag value) =>
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial ShardLag Map(ShardLagSurrogate surrogate, ShardKey shard);
+
+    public ShardLagSurrogate ToSurrogate(ShardLag value) =>
         new(value.Shard.Ledger, value.Shard.Number, value.Silo, value.Height, value.Tip, value.Answers);
 }
 
-[RegisterConverter]
-internal sealed class StatusConverters : IConverter<ProcessStatus, ProcessStatusSurrogate>, IConverter<LedShard, LedShardSurrogate>
+[RegisterConverter, Mapper]
+internal sealed partial class StatusConverters :
+    IGeneratedConverter<ProcessStatus, ProcessStatusSurrogate>,
+    IGeneratedConverter<LedShard, LedShardSurrogate>
 {
-    public ProcessStatus ConvertFromSurrogate(in ProcessStatusSurrogate surrogate) => new(surrogate.Name, surrogate.Trouble?.Exception)
-    {
-        Version = surrogate.Version,
-        Label = surrogate.Label,
-        Acceptors = surrogate.Acceptors,
-        Copies = surrogate.Copies is var (numbers, survive, verdict)
-            ? new Copies([.. numbers.Zip(surrogate.Acceptors)], survive, verdict)
-            : null,
-        Warnings = surrogate.Warnings ?? [],
-        Mending = surrogate.Mending ?? [],
-        MissingVotes = surrogate.MissingVotes,
-        Witnessed = surrogate.Witnessed ?? [],
-        Disk = surrogate.DiskPath is { } path ? new DiskSpace(path, surrogate.FreeBytes) : null,
-        Led = surrogate.Led,
-        Followed = [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
-        AwaitingRepair = [.. surrogate.Followed.Where(one => one.AwaitsRepair).Select(one => new ShardKey(one.Ledger, one.Shard))],
-    };
+    public ProcessStatus FromSurrogate(ProcessStatusSurrogate surrogate) => Map(
+        surrogate,
+        unavailable: surrogate.Trouble?.Exception,
+        copies: surrogate.Copies is var (numbers, survive, verdict) ? new([.. numbers.Zip(surrogate.Acceptors)], survive, verdict) : null,
+        disk: surrogate.DiskPath is { } path ? new(path, surrogate.FreeBytes) : null,
+        followed: [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
+        awaitingRepair: [.. surrogate.Followed.Where(one => one.AwaitsRepair).Select(one => new ShardKey(one.Ledger, one.Shard))]);
 
-    public ProcessStatusSurrogate ConvertToSurrogate(in ProcessStatus value) => new(
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial ProcessStatus Map(
+        ProcessStatusSurrogate surrogate, UnavailableException? unavailable, Copies? copies, DiskSpace? disk,
+        IReadOnlyList<(ShardKey Key, ulong Height)> followed, IReadOnlyList<ShardKey> awaitingRepair);
+
+    public ProcessStatusSurrogate ToSurrogate(ProcessStatus value) => new(
         value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
         [.. value.Led], FollowedIn(value), [.. value.Warnings], [.. value.Mending],
         value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null,
         [.. value.Witnessed], value.Label, value.MissingVotes?.ToArray());
 
-    public LedShard ConvertFromSurrogate(in LedShardSurrogate surrogate) => new(
-        new ShardKey(surrogate.Ledger, surrogate.Shard), surrogate.Trouble?.Exception, surrogate.Height, surrogate.Timestamp,
-        surrogate.AheadOfClock, surrogate.Waiting)
-    {
-        HasJustWoken = surrogate.HasJustWoken,
-        Hash = surrogate.Hash,
-        Term = surrogate.Since is { } since ? new LeaderTerm(since, surrogate.FirstSlot) : null,
-    };
+    public LedShard FromSurrogate(LedShardSurrogate surrogate) => Map(
+        surrogate,
+        key: new(surrogate.Ledger, surrogate.Shard),
+        unavailable: surrogate.Trouble?.Exception,
+        term: surrogate.Since is { } since ? new(since, surrogate.FirstSlot) : null);
 
-    public LedShardSurrogate ConvertToSurrogate(in LedShard value) => new(
+    [MapperRequiredMapping(RequiredMappingStrategy.Target)]
+    private partial LedShard Map(LedShardSurrogate surrogate, ShardKey key, UnavailableException? unavailable, LeaderTerm? term);
+
+    public LedShardSurrogate ToSurrogate(LedShard value) => new(
         value.Key.Ledger, value.Key.Number, Trouble.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
         value.Waiting, value.HasJustWoken, value.Hash, value.Term?.Since, value.Term?.FirstSlot ?? 0);
+
+    internal static IReadOnlyList<string> OrEmpty(string[]? lines) => lines ?? [];
+
+    // Mapperly would copy an array whose items may be null.
+    internal static IReadOnlyList<string?> AsList(string?[] problems) => problems;
 
     private static FollowedSurrogate[] FollowedIn(ProcessStatus status) =>
     [

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Consensus;
 
 namespace Synod.Grains.Surrogates;
@@ -34,52 +35,42 @@ internal record struct StoreFailureSurrogate(string Message);
 [GenerateSerializer, Immutable, Alias("synod.CorruptRecord")]
 internal record struct CorruptRecordSurrogate(string Message);
 
-[RegisterConverter]
-internal sealed class SlotConverters :
-    IConverter<Ballot, BallotSurrogate>,
-    IConverter<Vote, VoteSurrogate>,
-    IConverter<SlotState, SlotStateSurrogate>,
-    IConverter<PrepareRequest, PrepareSurrogate>,
-    IConverter<AcceptRequest, AcceptSurrogate>,
-    IConverter<Promise, PromiseSurrogate>,
-    IConverter<Accepted, AcceptedSurrogate>,
-    IConverter<Rejected, RejectedSurrogate>,
+[RegisterConverter, Mapper]
+internal sealed partial class SlotConverters :
+    IGeneratedConverter<Ballot, BallotSurrogate>,
+    IGeneratedConverter<Vote, VoteSurrogate>,
+    IGeneratedConverter<SlotState, SlotStateSurrogate>,
+    IGeneratedConverter<PrepareRequest, PrepareSurrogate>,
+    IGeneratedConverter<AcceptRequest, AcceptSurrogate>,
+    IGeneratedConverter<Promise, PromiseSurrogate>,
+    IGeneratedConverter<Accepted, AcceptedSurrogate>,
+    IGeneratedConverter<Rejected, RejectedSurrogate>,
     IConverter<StoreException, StoreFailureSurrogate>,
     IConverter<CorruptRecordException, CorruptRecordSurrogate>
 {
-    public Ballot ConvertFromSurrogate(in BallotSurrogate surrogate) =>
-        new(surrogate.Round, new ProposerId(surrogate.Proposer));
+    public partial Ballot FromSurrogate(BallotSurrogate surrogate);
+    public partial BallotSurrogate ToSurrogate(Ballot value);
 
-    public BallotSurrogate ConvertToSurrogate(in Ballot value) => new(value.Round, value.Proposer.Value);
+    public partial Vote FromSurrogate(VoteSurrogate surrogate);
+    public partial VoteSurrogate ToSurrogate(Vote value);
 
-    public Vote ConvertFromSurrogate(in VoteSurrogate surrogate) => new(surrogate.Ballot, surrogate.Value);
+    public partial SlotState FromSurrogate(SlotStateSurrogate surrogate);
+    public partial SlotStateSurrogate ToSurrogate(SlotState value);
 
-    public VoteSurrogate ConvertToSurrogate(in Vote value) => new(value.Ballot, value.Value);
+    public partial PrepareRequest FromSurrogate(PrepareSurrogate surrogate);
+    public partial PrepareSurrogate ToSurrogate(PrepareRequest value);
 
-    public SlotState ConvertFromSurrogate(in SlotStateSurrogate surrogate) => new(surrogate.Promised, surrogate.Vote);
+    public partial AcceptRequest FromSurrogate(AcceptSurrogate surrogate);
+    public partial AcceptSurrogate ToSurrogate(AcceptRequest value);
 
-    public SlotStateSurrogate ConvertToSurrogate(in SlotState value) => new(value.Promised, value.Vote);
+    public partial Promise FromSurrogate(PromiseSurrogate surrogate);
+    public partial PromiseSurrogate ToSurrogate(Promise value);
 
-    public PrepareRequest ConvertFromSurrogate(in PrepareSurrogate surrogate) => new(new Slot(surrogate.Slot), surrogate.Ballot);
+    public partial Accepted FromSurrogate(AcceptedSurrogate surrogate);
+    public partial AcceptedSurrogate ToSurrogate(Accepted value);
 
-    public PrepareSurrogate ConvertToSurrogate(in PrepareRequest value) => new(value.Slot.Number, value.Ballot);
-
-    public AcceptRequest ConvertFromSurrogate(in AcceptSurrogate surrogate) =>
-        new(new Slot(surrogate.Slot), surrogate.Ballot, surrogate.Value);
-
-    public AcceptSurrogate ConvertToSurrogate(in AcceptRequest value) => new(value.Slot.Number, value.Ballot, value.Value);
-
-    public Promise ConvertFromSurrogate(in PromiseSurrogate surrogate) => new(surrogate.Ballot, surrogate.Vote);
-
-    public PromiseSurrogate ConvertToSurrogate(in Promise value) => new(value.Ballot, value.Vote);
-
-    public Accepted ConvertFromSurrogate(in AcceptedSurrogate surrogate) => new(surrogate.Ballot);
-
-    public AcceptedSurrogate ConvertToSurrogate(in Accepted value) => new(value.Ballot);
-
-    public Rejected ConvertFromSurrogate(in RejectedSurrogate surrogate) => new(surrogate.Ballot, surrogate.Promised);
-
-    public RejectedSurrogate ConvertToSurrogate(in Rejected value) => new(value.Ballot, value.Promised);
+    public partial Rejected FromSurrogate(RejectedSurrogate surrogate);
+    public partial RejectedSurrogate ToSurrogate(Rejected value);
 
     public StoreException ConvertFromSurrogate(in StoreFailureSurrogate surrogate) => new(surrogate.Message);
 
@@ -88,4 +79,10 @@ internal sealed class SlotConverters :
     public CorruptRecordException ConvertFromSurrogate(in CorruptRecordSurrogate surrogate) => new(surrogate.Message);
 
     public CorruptRecordSurrogate ConvertToSurrogate(in CorruptRecordException value) => new(value.Message);
+
+    private static ProposerId ToProposer(UInt128 number) => new(number);
+    private static UInt128 ToNumber(ProposerId proposer) => proposer.Value;
+
+    private static Slot ToSlot(ulong number) => new(number);
+    private static ulong ToNumber(Slot slot) => slot.Number;
 }
