@@ -1,4 +1,5 @@
 using System.Numerics;
+using Riok.Mapperly.Abstractions;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -6,50 +7,18 @@ namespace Synod.Gateway;
 /// <content>Accounts, their sums and their statements.</content>
 internal static partial class ResponseMapper
 {
-    public static AccountDetails Of(AccountView view)
-    {
-        var account = view.Account;
-        var totals = view.Account.Totals;
-        return new AccountDetails(
-            account.Id, account.Asset, account.NormalSide, account.Overdraft, view.Metadata, SaltOf(view.MetadataSalt), view.OpenedAt,
-            totals.DebitsPosted, totals.CreditsPosted, totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide),
-            Of(view.SumHeld()), Of(view.Seen))
-        {
-            Status = account.Status,
-            Revision = account.Revision,
-            Grants = view.Grants.Count == 0 ? null : [.. view.Grants.Select(Of)],
-            DebitLimits = view.DebitLimits.Count == 0 ? null : view.DebitLimits,
-        };
-    }
+    public static AccountDetails Of(AccountView view) => Map(view, held: Of(view.SumHeld()));
 
-    public static AccountSummary Of(ListedAccount listed)
-    {
-        var account = listed.Account;
-        var totals = listed.Account.Totals;
-        return new AccountSummary(
-            account.Id, account.Asset, account.NormalSide, account.Overdraft, totals.DebitsPosted, totals.CreditsPosted,
-            totals.DebitsPending, totals.CreditsPending, totals.Balance(account.NormalSide), Of(listed.SumHeld()))
-        {
-            Status = account.Status,
-            Metadata = listed.Metadata,
-            DebitLimits = listed.DebitLimits,
-        };
-    }
+    public static AccountSummary Of(ListedAccount listed) =>
+        Map(listed, balance: listed.Account.Totals.Balance(listed.Account.NormalSide), held: Of(listed.SumHeld()));
 
-    public static GrantSummary Of(ListedGrant listed)
-    {
-        var (account, asset, grant) = listed;
-        return new GrantSummary(account, asset, grant.Transaction, grant.ExpiresAt, grant.Left, grant.Reserved)
-        {
-            OriginalExpiresAt = grant.OriginalExpiresAt,
-        };
-    }
+    [MapNestedProperties(nameof(ListedGrant.Grant))]
+    public static partial GrantSummary Of(ListedGrant listed);
 
-    public static GroupBalance Of(AccountSum sum) =>
-        new(sum.Group, sum.Asset, sum.Accounts, sum.Debits, sum.Credits, sum.Balance);
+    [MapperIgnoreSource(nameof(AccountSum.Opening)), MapperIgnoreSource(nameof(AccountSum.Closing))]
+    public static partial GroupBalance Of(AccountSum sum);
 
-    public static PeriodBalance OfPeriod(AccountSum sum) =>
-        new(sum.Group, sum.Asset, sum.Accounts, sum.Opening, sum.Debits, sum.Credits, sum.Balance, sum.Closing);
+    public static partial PeriodBalance OfPeriod(AccountSum sum);
 
     public static StatementSlice Of(StatementPage page, string? next) =>
         new(page.Account.Id, page.Account.Asset, [.. LinesOf(page)], next, Of(page.Seen))
@@ -68,6 +37,19 @@ internal static partial class ResponseMapper
 
     public static IEnumerable<HistoryBalance> StepsOf(BalanceHistory history) => history.Steps.Select(step =>
         new HistoryBalance(step.Period, step.Totals.Debits, step.Totals.Credits, step.Totals.Closing.Balance(history.Account.NormalSide)));
+
+    // The holds and legs are summed in held.
+    [MapNestedProperties(nameof(AccountView.Account)), MapNestedProperties(nameof(@AccountView.Account.Totals))]
+    [MapProperty(nameof(AccountView.Grants), nameof(AccountDetails.Grants), Use = nameof(GrantsOrNull))]
+    [MapProperty(nameof(AccountView.DebitLimits), nameof(AccountDetails.DebitLimits), Use = nameof(LimitsOrNull))]
+    [MapperIgnoreSource(nameof(AccountView.Holds)), MapperIgnoreSource(nameof(AccountView.Reserved))]
+    [MapperIgnoreSource(nameof(AccountView.Legs))]
+    private static partial AccountDetails Map(AccountView view, HeldAmounts held);
+
+    [MapNestedProperties(nameof(ListedAccount.Account)), MapNestedProperties(nameof(@ListedAccount.Account.Totals))]
+    [MapperIgnoreSource(nameof(ListedAccount.Holds)), MapperIgnoreSource(nameof(ListedAccount.Legs))]
+    [MapperIgnoreSource(nameof(ListedAccount.Shard))]
+    private static partial AccountSummary Map(ListedAccount listed, BigInteger balance, HeldAmounts held);
 
     private static StatementItem Of(StatementEntry line, NormalSide side)
     {
@@ -99,8 +81,13 @@ internal static partial class ResponseMapper
         };
     }
 
-    private static GrantDetails Of(Grant grant) =>
-        new(grant.Transaction, grant.ExpiresAt, grant.Left, grant.Reserved) { OriginalExpiresAt = grant.OriginalExpiresAt };
+    [MapperIgnoreSource(nameof(Grant.Giver))]
+    private static partial GrantDetails Of(Grant grant);
+
+    private static IReadOnlyList<GrantDetails>? GrantsOrNull(IReadOnlyList<Grant> grants) =>
+        grants.Count == 0 ? null : [.. grants.Select(Of)];
+
+    private static IReadOnlyList<DebitLimitUsage>? LimitsOrNull(IReadOnlyList<DebitLimitUsage> limits) => limits.Count == 0 ? null : limits;
 
     private static HeldAmounts Of(Held held) => new(new Amount(held.Debits), new Amount(held.Credits));
 

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -75,12 +76,13 @@ internal static partial class ResponseMapper
     public static Client.FailedEvent Of(Runtime.FailedEvent failed) =>
         new(failed.Id, TypeOf(failed.Kind), failed.Subject, failed.IsGivenUp ? "dead" : "failing", failed.Since, failed.Problem);
 
-    private static EventType TypeOf(EventKinds kind) => Enum.Parse<EventType>(kind.ToString());
+    [MapperIgnoreSourceValue(EventKinds.None), MapperIgnoreSourceValue(EventKinds.All)]
+    private static partial EventType TypeOf(EventKinds kind);
 
-    private static EventData DataOf(Runtime.LedgerEvent happened) => SubjectDataOf(happened) with
-    {
-        Balances = happened.Balances?.Select(b => new EventBalance(b.Account, b.Asset, b.Before, b.Balance, b.Available)).ToArray(),
-    };
+    private static partial EventBalance Of(BalanceChange change);
+
+    private static EventData DataOf(Runtime.LedgerEvent happened) =>
+        SubjectDataOf(happened) with { Balances = happened.Balances?.Select(Of).ToArray() };
 
     private static EventData SubjectDataOf(Runtime.LedgerEvent happened)
     {

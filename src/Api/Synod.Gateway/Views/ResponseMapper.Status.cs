@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -18,15 +19,7 @@ internal static partial class ResponseMapper
             reason = $"{shard.Key}: {why.Message}";
         }
 
-        return new ServiceDetails(StateOf(unavailable), reason, warnings, [.. status.Processes.Select(Of)], [.. status.Shards.Select(Of)])
-        {
-            Format = status.Format,
-            Mending = status.Mending,
-            MissingVotes = status.MissingVotes,
-            Sleep = status.Sleep is var (awake, asleep, overdue, key) ? new SleepDetails(awake, asleep, overdue, key) : null,
-            Witnessed = status.Witnessed.Count > 0 ? status.Witnessed : null,
-            Copies = status.Copies is { } copies ? new CopiesDetails(copies.SurviveALoss, copies.Verdict) : null,
-        };
+        return Map(status, StateOf(unavailable), reason, warnings, witnessed: status.Witnessed.Count > 0 ? status.Witnessed : null);
     }
 
     public static HeadList Of(ShardHeights heights) => new(heights.Now, [.. heights.Heights
@@ -43,6 +36,17 @@ internal static partial class ResponseMapper
     public static NotedFollower Of(ReplicaReport answer) =>
         new(answer.Address, answer.Role is not null || answer.KeyChanges is not null, answer.Role?.NewestBlock);
 
+    // The parameters replace the ignored sources, and the endpoint adds the ignored targets.
+    [MapperIgnoreSource(nameof(ServiceStatus.Warnings)), MapperIgnoreSource(nameof(ServiceStatus.Witnessed))]
+    [MapperIgnoreTarget(nameof(ServiceDetails.LastBackup))]
+    [MapperIgnoreTarget(nameof(ServiceDetails.Followers)), MapperIgnoreTarget(nameof(ServiceDetails.Following))]
+    private static partial ServiceDetails Map(
+        ServiceStatus service, string status, string? reason, IReadOnlyList<string> warnings, IReadOnlyList<string>? witnessed);
+
+    [MapperIgnoreSource(nameof(Copies.Acceptors))]
+    private static partial CopiesDetails Of(Copies copies);
+
+    [UserMapping]
     private static ProcessDetails Of(ProcessStatus process) => new(
         process.Name, StateOf(process.Unavailable), process.Unavailable?.Message, process.Version,
         [.. process.Acceptors.Select((why, i) => new AcceptorDetails(process.Copies?.Acceptors[i].Number ?? i + 1, why is null, why))],
@@ -51,6 +55,7 @@ internal static partial class ResponseMapper
         Label = process.Label,
     };
 
+    [UserMapping]
     private static ShardDetails Of(ShardStatus shard) => new(
         shard.Key.Ledger, shard.Key.Number, StateOf(shard.Unavailable), shard.Unavailable?.Message, shard.Leader,
         shard.Led?.Height ?? shard.Followers.Max(follower => follower.Height), shard.Led?.Timestamp,

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Client;
 using TransactionStatus = Synod.Client.TransactionStatus;
 
@@ -8,29 +9,16 @@ internal static partial class ResponseMapper
 {
     public static TransactionDetails Of(TransactionView view)
     {
-        var creation = view.Creation;
-        var place = view.CreatedIn;
-        var reserved = creation as TransactionReserved;
+        var reserved = view.Creation as TransactionReserved;
         var resolution = view is { Resolution: { } entry, ResolvedIn: { } end } ? Of(entry, end, view.DroppedAccounts) : null;
-        return new TransactionDetails(
-            creation.Id, resolution?.Kind ?? (reserved is null ? TransactionStatus.Posted : TransactionStatus.Pending), creation.Transfers,
-            creation.Reference.Value, view.Metadata, SaltOf(view.MetadataSalt), place.Shard, place.Height, place.Index, place.Timestamp,
-            reserved?.Expiry, creation.Original, view.ReversedBy, resolution, Of(view.Seen))
-        {
-            EffectiveAt = EffectiveDates.Find(view),
-            Balances = view.Accounts?.Select(BalanceOf).ToArray(),
-            Assets = view.Assets,
-            Revision = view.Revision,
-            Reversals = view.Reversals,
-            OriginalReference = view.OriginalReference?.Value,
-            PastOverdraft = creation.Additions?.IsPastOverdraft ?? false,
-            PartOf = creation.Additions?.Capture?.Reservation,
-            Total = creation.Additions?.Total,
-            Bounds = creation.Additions?.Bounds,
-            PostAt = creation.Additions?.PostAt,
-            GrantChanges = GrantChangesOf(creation),
-            Remaining = view.Remaining,
-        };
+        return Map(
+            view,
+            resolution,
+            status: resolution?.Kind ?? (reserved is null ? TransactionStatus.Posted : TransactionStatus.Pending),
+            expiresAt: reserved?.Expiry,
+            effectiveAt: EffectiveDates.Find(view),
+            pastOverdraft: view.Creation.Additions?.IsPastOverdraft ?? false,
+            grantChanges: GrantChangesOf(view.Creation));
     }
 
     public static MetadataHistory Of(IReadOnlyList<MetadataVersion> versions, AccessKeys? keys) => new(
@@ -45,6 +33,7 @@ internal static partial class ResponseMapper
             calendar.DayOf(row.Entry.Place.Time), row.Entry.Place.Time, row.Entry.Id, row.Account, row.Debit, row.Credit, row.Currency,
             row.Asset, row.Entry.Reference.Value, row.Text));
 
+    [UserMapping]
     public static AccountBalance BalanceOf(ListedAccount listed) =>
         new(listed.Account.Id, listed.Account.Asset, listed.Account.Totals.Balance(listed.Account.NormalSide), listed.Available);
 
@@ -53,6 +42,21 @@ internal static partial class ResponseMapper
 
     public static LapseDetails[]? LapsesOf(CommandResult.Previewed preview) => preview.Lapses
         ?.Select(due => new LapseDetails(due.Account, due.Grant.Giver, due.Asset, due.Grant.Transaction, due.Grant.Left)).ToArray();
+
+    [MapNestedProperties(nameof(TransactionView.CreatedIn)), MapNestedProperties(nameof(TransactionView.Creation))]
+    [MapNestedProperties(nameof(@TransactionView.Creation.Additions))]
+    [MapProperty(nameof(@TransactionView.Creation.Original), nameof(TransactionDetails.Reverses))]
+    [MapProperty(nameof(@TransactionView.Creation.Additions.Capture.Reservation), nameof(TransactionDetails.PartOf))]
+    [MapProperty(nameof(TransactionView.Accounts), nameof(TransactionDetails.Balances))]
+    [MapperIgnoreSource(nameof(TransactionView.Resolution)), MapperIgnoreSource(nameof(TransactionView.ResolvedIn))]
+    [MapperIgnoreSource(nameof(TransactionView.Status)), MapperIgnoreSource(nameof(TransactionView.DroppedAccounts))]
+    [MapperIgnoreSource(nameof(TransactionView.Refunded)), MapperIgnoreSource(nameof(TransactionView.RefundedAmounts))]
+    private static partial TransactionDetails Map(
+        TransactionView view, ResolutionDetails? resolution, TransactionStatus status, Timestamp? expiresAt, Timestamp? effectiveAt,
+        bool pastOverdraft, IReadOnlyList<GrantChangeDetails>? grantChanges);
+
+    [UserMapping]
+    private static string TextOf(Reference reference) => reference.Value;
 
     private static ResolutionDetails Of(ResolutionEntry entry, EntryPlace place, IReadOnlyList<AccountId>? dropped)
     {
@@ -74,10 +78,9 @@ internal static partial class ResponseMapper
     private static GrantChangeDetails[]? GrantChangesOf(Entry entry) =>
         GrantChangesOf(entry.Additions?.GrantChanges, isPending: entry is TransactionReserved);
 
-    private static GrantChangeDetails[]? GrantChangesOf(IReadOnlyList<GrantChange>? changes, bool isPending) => changes is null
-        ? null
-        : [.. changes.Select(change => Of(change) with { Pending = isPending ? true : null })];
+    private static GrantChangeDetails[]? GrantChangesOf(IReadOnlyList<GrantChange>? changes, bool isPending) =>
+        changes?.Select(change => Map(change, pending: isPending ? true : null)).ToArray();
 
-    private static GrantChangeDetails Of(GrantChange change) =>
-        new(change.Transfer, change.Kind, change.Transaction, change.ExpiresAt, change.Amount);
+    [MapperIgnoreSource(nameof(GrantChange.Giver))]
+    private static partial GrantChangeDetails Map(GrantChange change, bool? pending);
 }

@@ -1,3 +1,4 @@
+using Riok.Mapperly.Abstractions;
 using Synod.Client;
 
 namespace Synod.Gateway;
@@ -5,28 +6,25 @@ namespace Synod.Gateway;
 /// <summary>
 /// Converts the runtime's results to the client's models. The gateway writes them as JSON, and an embedded ledger returns them.
 /// </summary>
+/// <remarks>
+/// Mapperly generates the partial methods, and fails the build for a member of either type that is neither mapped nor ignored. It matches
+/// members by name, and prefers a further parameter of that name. A model whose members are mostly computed is built by hand.
+/// </remarks>
+[Mapper(
+    AutoUserMappings = false,
+    EnabledConversions = MappingConversionType.Enumerable | MappingConversionType.EnumToEnum,
+    EnumMappingStrategy = EnumMappingStrategy.ByName,
+    PreferParameterlessConstructors = false,
+    ThrowOnPropertyMappingNullMismatch = true)]
 internal static partial class ResponseMapper
 {
-    public static LedgerSummary Of(LedgerInfo info) =>
-        new(info.Name, info.Shards, info.CreatedAt) { TimeZone = info.TimeZone, Together = info.Together, State = UnlessOpen(info.State) };
+    [MapProperty(nameof(LedgerInfo.State), nameof(LedgerSummary.State), Use = nameof(UnlessOpen))]
+    [MapperIgnoreSource(nameof(LedgerInfo.Deletion)), MapperIgnoreSource(nameof(LedgerInfo.IsDeleted))]
+    [MapperIgnoreSource(nameof(LedgerInfo.Members)), MapperIgnoreSource(nameof(LedgerInfo.MarksEventIds))]
+    [MapperIgnoreSource(nameof(LedgerInfo.FirstSet)), MapperIgnoreSource(nameof(LedgerInfo.Layout))]
+    public static partial LedgerSummary Of(LedgerInfo info);
 
-    public static LedgerDetails Of(LedgerView view) => new(
-        view.Info.Name, view.Info.Shards, view.Info.CreatedAt,
-        [
-            .. view.Heads.Select(head => new HeadDetails(
-                head.Seen.Shard, head.Seen.Height, head.Seen.Hash, head.Entries, head.Root, head.StateDigest, head.Timestamp,
-                head.Accounts)
-            {
-                SecondsAhead = (long)head.AheadOfClock.TotalSeconds,
-            }),
-        ])
-    {
-        TimeZone = view.Info.TimeZone,
-        Together = view.Info.Together,
-        State = UnlessOpen(view.Heads.Max(head => head.State)),
-        ClosedBefore = view.ClosedBefore,
-        Timelines = view.Setbacks?.Select(one => new TimelineDetails(one.Timeline.Id!, one.Began, [.. one.KeptEntries])).ToArray(),
-    };
+    public static LedgerDetails Of(LedgerView view) => Map(view, state: UnlessOpen(view.Heads.Max(head => head.State)));
 
     public static DeletionDetails Of(DeletionStatus status, AccessKeys? keys)
     {
@@ -47,17 +45,30 @@ internal static partial class ResponseMapper
         Next = view.Next is { } next ? new NextMembersDetails(next.List.ToString(), next.Agreed, next.Missing) : null,
     };
 
-    public static ChartDetails Of(ChartView view) => new(view.Chart.Revision, view.IsComplete, view.Chart.Rules)
-    {
-        Warnings = view.Chart.Warnings() is [_, ..] warnings ? warnings : null,
-        Declaration = view.Declaration,
-    };
+    public static ChartDetails Of(ChartView view) => Map(view, warnings: view.Chart.Warnings() is [_, ..] warnings ? warnings : null);
 
-    public static ErasureDetails Of(MetadataErasure erasure) =>
-        new(erasure.Entries, erasure.MissingAcceptors) { RetiredAcceptors = erasure.RetiredAcceptors };
+    [MapperIgnoreTarget(nameof(ErasureDetails.Followers))]
+    public static partial ErasureDetails Of(MetadataErasure erasure);
 
     public static AuthorDetails Of(AuthorId author, AccessKeys? keys) =>
         author == AuthorId.None ? new(null, null) : new(author.ToString(), keys?.NameOf(author));
+
+    [MapNestedProperties(nameof(LedgerView.Info))]
+    [MapProperty(nameof(LedgerView.Setbacks), nameof(LedgerDetails.Timelines))]
+    private static partial LedgerDetails Map(LedgerView view, LedgerState? state);
+
+    [MapNestedProperties(nameof(ShardHead.Seen))]
+    [MapProperty(nameof(ShardHead.AheadOfClock), nameof(HeadDetails.SecondsAhead), Use = nameof(WholeSeconds))]
+    [MapperIgnoreSource(nameof(ShardHead.Closing)), MapperIgnoreSource(nameof(ShardHead.State))]
+    [MapperIgnoreSource(nameof(ShardHead.Timeline)), MapperIgnoreSource(nameof(ShardHead.Now))]
+    private static partial HeadDetails Of(ShardHead head);
+
+    [UserMapping]
+    private static TimelineDetails Of(Setback setback) => new(setback.Timeline.Id!, setback.Began, [.. setback.KeptEntries]);
+
+    [MapNestedProperties(nameof(ChartView.Chart))]
+    [MapProperty(nameof(ChartView.IsComplete), nameof(ChartDetails.Complete))]
+    private static partial ChartDetails Map(ChartView view, IReadOnlyList<string>? warnings);
 
     private static MemberDetails Of(MemberView view) => new(
         view.Member.Name, view.IsConnected, view.TakesPart, view.Height, view.LastVote, (long?)view.AnswersIn?.TotalMilliseconds,
@@ -68,7 +79,10 @@ internal static partial class ResponseMapper
 
     private static LedgerState? UnlessOpen(LedgerState state) => state == LedgerState.Open ? null : state;
 
-    private static SeenBlock Of(Seen seen) => new(seen.Shard, seen.Height, seen.Hash);
+    private static long WholeSeconds(TimeSpan time) => (long)time.TotalSeconds;
 
+    private static partial SeenBlock Of(Seen seen);
+
+    [UserMapping]
     private static byte[]? SaltOf(ReadOnlyMemory<byte>? salt) => salt is { IsEmpty: false } bytes ? bytes.ToArray() : null;
 }
