@@ -1,9 +1,6 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Synod.Gateway;
 using Synod.Grains;
 using Synod.Ledger;
@@ -52,63 +49,17 @@ internal sealed class GatewayPipeline : IStartupFilter
     {
         // A request over HTTP passes nothing on to the shards either.
         RequestContext.Clear();
-        using var output = new MemoryStream();
-        var http = new DefaultHttpContext { RequestServices = _app.Services, RequestAborted = cancellationToken };
-        var exchange = new Exchange(call.Body);
+        var request = new InMemoryRequest(call.Method, call.Target, call.Body);
+        var http = request.Http;
+        http.RequestServices = _app.Services;
+        http.RequestAborted = cancellationToken;
+        http.Request.Headers.Host = "orleans";
+        http.Request.Headers.Authorization = call.Authorization;
+        http.Request.Headers.Accept = call.Accept;
+        http.Request.Headers.ContentType = call.ContentType;
         var author = GrainCaller.Current?.Author;
         http.Features.Set(sender with { OnBehalfOf = author == AuthorId.None ? null : author });
-        http.Features.Set<IHttpRequestFeature>(RequestOf(call));
-        http.Features.Set<IRequestBodyPipeFeature>(exchange);
-        http.Features.Set<IHttpResponseFeature>(exchange);
-        http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(output));
-        try
-        {
-            await _app.Run(http);
-            await http.Response.CompleteAsync();
-            return new ApiReply(exchange.StatusCode, exchange.Headers.RetryAfter, exchange.Headers.Link, output.ToArray());
-        }
-        finally
-        {
-            await exchange.EndAsync();
-        }
-    }
-
-    private static HttpRequestFeature RequestOf(ApiCall call)
-    {
-        var path = call.Target.Split('?', 2)[0];
-        return new HttpRequestFeature
-        {
-            Method = call.Method,
-            Scheme = "http",
-            RawTarget = call.Target,
-            Path = PathString.FromUriComponent(path).Value!,
-            QueryString = call.Target[path.Length..],
-            Headers =
-            {
-                Host = "orleans",
-                Authorization = call.Authorization,
-                Accept = call.Accept,
-                ContentType = call.ContentType,
-                ContentLength = call.Body.Length,
-            },
-        };
-    }
-
-    private sealed class Exchange(byte[] body) : HttpResponseFeature, IRequestBodyPipeFeature
-    {
-        private readonly Stack<(Func<object, Task> Run, object State)> _callbacks = [];
-
-        public PipeReader Reader { get; } = PipeReader.Create(new ReadOnlySequence<byte>(body));
-
-        public override void OnCompleted(Func<object, Task> callback, object state) => _callbacks.Push((callback, state));
-
-        /// <summary>Releases the request's share of the gateway's limits.</summary>
-        public async Task EndAsync()
-        {
-            foreach (var (run, state) in _callbacks)
-            {
-                await run(state);
-            }
-        }
+        var body = await request.RunAsync(_app.Run);
+        return new ApiReply(http.Response.StatusCode, http.Response.Headers.RetryAfter, http.Response.Headers.Link, body);
     }
 }
