@@ -35,9 +35,10 @@ public partial class ClientDocumentationTests
     [Fact]
     public void A_method_says_so_exactly_if_an_embedded_ledger_lacks_it()
     {
-        var embedded = MethodsIn("src/Api/Synod.Gateway/InProcess/EmbeddedClient.").Select(method => method.Name).ToHashSet();
+        var remoteOnly = MethodsIn("src/Api/Synod.Client/SynodClient.")
+            .Where(method => RemoteSender().IsMatch(method.Code)).Select(method => method.Name).ToHashSet();
 
-        Assert.All(Methods, method => Assert.Equal(!embedded.Contains(method.Name), method.Exceptions.Contains("NotSupportedException")));
+        Assert.All(Methods, method => Assert.Equal(remoteOnly.Contains(method.Name), method.Exceptions.Contains("NotSupportedException")));
     }
 
     [Fact]
@@ -97,7 +98,7 @@ public partial class ClientDocumentationTests
         .. from file in SourceFiles(prefix)
            from method in Repository.Parse(file).GetRoot().DescendantNodes().OfType<MethodDeclarationSyntax>()
            where IsPublic(method)
-           select new Method(method.Identifier.Text, CommentsIn(method.GetLeadingTrivia().ToFullString())),
+           select new Method(method.Identifier.Text, CommentsIn(method.GetLeadingTrivia().ToFullString()), method.ToString()),
     ];
 
     private static bool IsPublic(MethodDeclarationSyntax method) => method.Parent is InterfaceDeclarationSyntax
@@ -114,7 +115,11 @@ public partial class ClientDocumentationTests
     [GeneratedRegex("^ */// ?(.*)$", RegexOptions.Multiline)]
     private static partial Regex CommentLine();
 
-    private sealed record Method(string Name, XElement Comment)
+    // These members of SynodClient throw NotSupportedException if the ledger is embedded.
+    [GeneratedRegex(@"\b(Remote|Key|Member)Sender\b")]
+    private static partial Regex RemoteSender();
+
+    private sealed record Method(string Name, XElement Comment, string Code)
     {
         public IEnumerable<string?> Exceptions => Comment.Elements("exception").Select(exception => exception.Attribute("cref")?.Value);
 

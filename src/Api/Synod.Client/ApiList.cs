@@ -43,7 +43,7 @@ internal interface IPage<out T>
 /// <param name="type">How a page is read.</param>
 /// <param name="cancelled">Ends every enumeration.</param>
 internal sealed class PagedList<TPage, T>(
-    RetryingSender sender, string path, string query, JsonTypeInfo<TPage> type, CancellationToken cancelled) : ApiList<T>
+    ApiSender sender, string path, string query, JsonTypeInfo<TPage> type, CancellationToken cancelled) : ApiList<T>
     where TPage : class, IPage<T>
 {
     private const string Csv = "text/csv";

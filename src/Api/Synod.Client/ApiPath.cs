@@ -62,8 +62,9 @@ internal static class ApiPath
 
     public static string Account(LedgerName ledger, AccountId id) => $"{Accounts(ledger)}/{Segment(id.Value)}";
 
+    // An empty list gives "id=", which is refused. Without the parameter, the route would list all accounts.
     public static string Accounts(LedgerName ledger, IReadOnlyList<AccountId> ids) =>
-        Accounts(ledger) + "?" + string.Join('&', ids.Select(id => "id=" + Uri.EscapeDataString(id.Value)));
+        Accounts(ledger) + "?id=" + string.Join("&id=", ids.Select(id => Uri.EscapeDataString(id.Value)));
 
     public static string Transactions(LedgerName ledger) => Ledger(ledger) + "/transactions";
 
@@ -82,9 +83,20 @@ internal static class ApiPath
     public static string BlockPage(LedgerName ledger, int shard, ulong from) =>
         string.Create(CultureInfo.InvariantCulture, $"{Shard(ledger, shard)}/blocks?from={from}&wait=0");
 
-    // A slash becomes %2F. The ids "." and ".." cannot be used in a path: URL libraries and proxies resolve them as dot segments, escaped
-    // or not (RFC 3986 §5.2.4).
-    private static string Segment(string id) => id is "" or "." or ".."
-        ? throw new ArgumentException($"The id '{id}' cannot be written in a URL's path.", nameof(id))
-        : Uri.EscapeDataString(id);
+    /// <summary>
+    /// Refuses a path with the id "." or "..". URL libraries and proxies resolve these as dot segments, escaped or not (RFC 3986 §5.2.4).
+    /// </summary>
+    /// <exception cref="ArgumentException">The path has such an id.</exception>
+    public static void RefuseDotSegments(string path)
+    {
+        if (path.Contains("/.", StringComparison.Ordinal) && Array.Find(path.Split('/', '?'), part => part is "." or "..") is { } id)
+        {
+            throw NotInPath(id);
+        }
+    }
+
+    // A slash becomes %2F.
+    private static string Segment(string id) => id is "" ? throw NotInPath(id) : Uri.EscapeDataString(id);
+
+    private static ArgumentException NotInPath(string id) => new($"The id '{id}' cannot be written in a URL's path.", nameof(id));
 }

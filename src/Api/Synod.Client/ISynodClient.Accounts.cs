@@ -119,6 +119,7 @@ public partial interface ISynodClient
     /// <paramref name="at"/>.
     /// </param>
     /// <returns>One sum for each group and asset. Its balance is credits less debits, whatever the accounts' normal sides.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.MalformedRequest"/>: there are more than 10,000 sums.</exception>
     ApiList<GroupBalance> SumBalancesAsync(
         LedgerName ledger, BalanceQuery query, Timestamp? at = null, Timestamp? effectiveBefore = null,
         CancellationToken cancellationToken = default);

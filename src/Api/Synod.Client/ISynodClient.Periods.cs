@@ -10,6 +10,7 @@ public partial interface ISynodClient
     /// <param name="period">The period, which need not have ended.</param>
     /// <param name="query">The accounts to add up, and how to group them.</param>
     /// <returns>One sum for each group and asset. Its balances are credits less debits, whatever the accounts' normal sides.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.MalformedRequest"/>: there are more than 10,000 sums.</exception>
     ApiList<PeriodBalance> SumPeriodBalancesAsync(
         LedgerName ledger, LedgerPeriod period, BalanceQuery query, CancellationToken cancellationToken = default);
 

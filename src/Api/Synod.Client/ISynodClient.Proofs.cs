@@ -109,9 +109,7 @@ public partial interface ISynodClient
     /// The notes as text, for <see cref="TrustedKeys.Follow"/> or for the end of a file of trusted keys. The text is empty if no key has
     /// changed.
     /// </returns>
-    /// <exception cref="SynodProblemException">
-    /// <see cref="ProblemCodes.LedgerNotFound"/>, only if the ledger is embedded. Otherwise an unknown ledger has an empty text.
-    /// </exception>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.LedgerNotFound"/>: there is no such ledger.</exception>
     Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the keys that verify every receipt of the ledger, old or new: its first keys, and their signed changes.</summary>

@@ -16,7 +16,8 @@ public sealed partial class SynodClient
 
     /// <inheritdoc/>
     public Task<Written<AccountDetails>> OpenAccountAsync(
-        LedgerName ledger, OpenAccount account, CancellationToken cancellationToken = default) => WriteAsync(
+        LedgerName ledger, OpenAccount account, CancellationToken cancellationToken = default) =>
+        _direct?.OpenAccountAsync(ledger, account, cancellationToken) ?? WriteAsync(
             ApiRequest.Post(ApiPath.Accounts(ledger), AccountRequest.From(account), WireJson.Default.AccountRequest),
             SynodJson.Default.AccountDetails,
             cancellationToken);
@@ -24,7 +25,7 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> OpenAccountsAsync(
         LedgerName ledger, IReadOnlyList<OpenAccount> accounts, CancellationToken cancellationToken = default) =>
-        SubmitEachAsync(
+        _direct?.OpenAccountsAsync(ledger, accounts, cancellationToken) ?? SubmitEachAsync(
             accounts,
             open => ApiRequest.Post(
                 ApiPath.Accounts(ledger), [.. open.Select(AccountRequest.From)], WireJson.Default.AccountRequestArray),
@@ -36,6 +37,11 @@ public sealed partial class SynodClient
         LedgerName ledger, ChangeAccount change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
+        if (_direct is not null)
+        {
+            return await _direct.ChangeAccountAsync(ledger, change, cancellationToken).ConfigureAwait(false);
+        }
+
         var request = new ChangeRequest(
             change.Overdraft, change.Status, change.Metadata, change.Revision, change.DebitLimits, change.RemoveLimits, change.ThisPeriod);
 
@@ -46,7 +52,7 @@ public sealed partial class SynodClient
 
         async Task<int> ReadRevisionAsync() => (await ReadAccountAsync(ledger, change.Id, cancellationToken: cancellationToken)).Revision;
 
-        Task<AccountDetails> SendAsync(int? revision) => _sender.AskAsync(
+        async Task<AccountDetails> SendAsync(int? revision) => await _sender.AskAsync(
             ApiRequest.Patch(ApiPath.Account(ledger, change.Id), request with { Revision = revision }, WireJson.Default.ChangeRequest),
             SynodJson.Default.AccountDetails,
             cancellationToken);
@@ -57,6 +63,11 @@ public sealed partial class SynodClient
         LedgerName ledger, AccountId id, ReadPoint? at = null, bool local = false,
         CancellationToken cancellationToken = default)
     {
+        if (_direct is not null)
+        {
+            return await _direct.ReadAccountAsync(ledger, id, at, local, cancellationToken).ConfigureAwait(false);
+        }
+
         var path = WithQuery(
             ApiPath.Account(ledger, id),
             at is null ? "" : "at=" + Uri.EscapeDataString(at.Text),

@@ -47,20 +47,18 @@ public sealed partial class SynodClient : IEventPages
             var next = page.Next;
             page = await Outages.OutlastAsync(
                 () => ReadEventPageAsync(ledger, next, query, waits: true, cancellationToken),
-                failure => !query.EndsAtOutage && Outages.IsOfService(failure), _options, cancellationToken);
+                failure => !query.EndsAtOutage && _sender.IsOutage(failure), _options, cancellationToken);
         }
     }
 
     /// <summary>Reads one page of events.</summary>
     /// <param name="waits">True to wait some seconds for an event if there is none.</param>
-    internal Task<EventSlice> ReadEventPageAsync(
+    internal async Task<EventSlice> ReadEventPageAsync(
         LedgerName ledger, string? after, EventQuery query, bool waits, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(query.Prefix);
-
-        // The answer has to come before the attempt is given up: by this client, or after 10 seconds by .NET's standard resilience handler.
-        var wait = waits ? Math.Min(8, (int)_options.Retry.AttemptTime.TotalSeconds / 2) : 0;
+        var wait = waits ? _sender.EventWaitSeconds : 0;
         string[] parameters =
         [
             query.Prefix.Length == 0 ? "" : Query("prefix", query.Prefix),
@@ -72,7 +70,7 @@ public sealed partial class SynodClient : IEventPages
             after is null ? "" : Query("after", after),
         ];
         var path = WithQuery(ApiPath.Ledger(ledger) + "/events", parameters);
-        return _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
+        return await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -121,22 +119,22 @@ public sealed partial class SynodClient : IEventPages
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<FailedEvent>> ListFailedEventsAsync(
+    public Task<IReadOnlyList<FailedEvent>> ListFailedEventsAsync(
         LedgerName ledger, string id, CancellationToken cancellationToken = default) =>
-        await AskFailedAsync(ApiRequest.Get(ApiPath.FailedEvents(ledger, id)), cancellationToken);
+        AskFailedAsync(ApiRequest.Get(ApiPath.FailedEvents(ledger, id)), cancellationToken);
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<FailedEvent>> RetryFailedEventsAsync(
+    public Task<IReadOnlyList<FailedEvent>> RetryFailedEventsAsync(
         LedgerName ledger, string id, string? eventId = null, CancellationToken cancellationToken = default)
     {
         var which = eventId is null ? ApiPath.FailedEvents(ledger, id) : ApiPath.FailedEvent(ledger, id, eventId);
-        return await AskFailedAsync(ApiRequest.Post(which + "/retry"), cancellationToken);
+        return AskFailedAsync(ApiRequest.Post(which + "/retry"), cancellationToken);
     }
 
     /// <inheritdoc/>
     public async Task<FailedEvent> ForgetFailedEventAsync(
         LedgerName ledger, string id, string eventId, CancellationToken cancellationToken = default) =>
-        (await AskFailedAsync(ApiRequest.Delete(ApiPath.FailedEvent(ledger, id, eventId)), cancellationToken))[0];
+        (await AskFailedAsync(ApiRequest.Delete(ApiPath.FailedEvent(ledger, id, eventId)), cancellationToken).ConfigureAwait(false))[0];
 
     private async Task<IReadOnlyList<FailedEvent>> AskFailedAsync(ApiRequest request, CancellationToken cancellationToken) =>
         (await _sender.AskAsync(request, WireJson.Default.FailedEventList, cancellationToken)).Events;

@@ -8,6 +8,11 @@ public sealed partial class SynodClient
         LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
+        if (_direct is not null)
+        {
+            return await _direct.ChangeGrantAsync(ledger, change, cancellationToken).ConfigureAwait(false);
+        }
+
         var body = GrantExpiryRequest.From(change);
         return await _sender.AskAsync(
             ApiRequest.Patch(ApiPath.Grant(ledger, change.Id), body, WireJson.Default.GrantExpiryRequest) with

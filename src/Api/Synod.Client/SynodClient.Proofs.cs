@@ -72,7 +72,7 @@ public sealed partial class SynodClient
     public async Task<IReadOnlyList<VerifierKey>> ReadKeysAsync(
         LedgerName ledger, CancellationToken cancellationToken = default)
     {
-        var text = await ReadTextAsync(ApiPath.Ledger(ledger) + "/key", cancellationToken);
+        var text = await ReadTextAsync(ApiPath.Ledger(ledger) + "/key", cancellationToken).ConfigureAwait(false);
         try
         {
             return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(VerifierKey.Parse)];
@@ -86,7 +86,7 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public async Task<string> ReadKeyChangesAsync(LedgerName ledger, CancellationToken cancellationToken = default)
     {
-        var changes = await ReadTextAsync(ApiPath.Ledger(ledger) + "/key/changes", cancellationToken);
+        var changes = await ReadTextAsync(ApiPath.Ledger(ledger) + "/key/changes", cancellationToken).ConfigureAwait(false);
 
         // Refuses a key outside a signed note, which would be trusted at the end of a file of keys.
         _ = TransactionReceipt.Follow([], changes);
@@ -117,6 +117,11 @@ public sealed partial class SynodClient
     public async Task<byte[]> ReadBlockAsync(
         LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {
+        if (_direct is not null)
+        {
+            return await _direct.ReadBlockAsync(ledger, shard, height, cancellationToken).ConfigureAwait(false);
+        }
+
         var request = ApiRequest.Get(ApiPath.Block(ledger, shard, height), "application/octet-stream");
         return (await _sender.SendAsync(request, cancellationToken)).Body;
     }

@@ -12,16 +12,24 @@ public sealed partial class SynodClient
 
     /// <inheritdoc/>
     public Task<Written<TransactionDetails>> SubmitAsync(
-        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default) => Released.RefuseAsync(WriteAsync(
-            ApiRequest.Post(
-                ApiPath.Transactions(ledger), TransactionRequest.From(transaction), WireJson.Default.TransactionRequest),
+        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(transaction);
+        if (_direct is not null)
+        {
+            return _direct.WriteAsync(ledger, transaction, transaction.Id, cancellationToken);
+        }
+
+        return Released.RefuseAsync(WriteAsync(
+            ApiRequest.Post(ApiPath.Transactions(ledger), TransactionRequest.From(transaction), WireJson.Default.TransactionRequest),
             SynodJson.Default.TransactionDetails,
             cancellationToken));
+    }
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        SubmitEachAsync(
+        _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
             transactions,
             open => ApiRequest.Post(
                 ApiPath.Transactions(ledger), [.. open.Select(TransactionRequest.From)], WireJson.Default.TransactionRequestArray),
@@ -31,7 +39,7 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        SubmitEachAsync(
+        _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
             transactions,
             open => ApiRequest.PostBytes(
                 ApiPath.Transactions(ledger), BulkTransactions.Encode(open), BulkTransactions.MediaType, BulkResults.MediaType),
@@ -41,15 +49,17 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
-        CancellationToken cancellationToken = default) => RepeatedBatch.SubmitAsync(
+        CancellationToken cancellationToken = default) =>
+        _direct?.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken) ?? RepeatedBatch.SubmitAsync(
             commands,
             items => SendBatchAsync(
+                _sender,
                 ledger,
                 JsonSerializer.SerializeToUtf8Bytes(
                     new(atomic, preview, [.. items.Select(ItemRequest.From)]), WireJson.Default.BatchRequest),
                 preview,
                 cancellationToken),
-            _sender.Begin,
+            _options.BeginRetries,
             cancellationToken,
             areTogether: atomic || preview);
 
@@ -57,16 +67,22 @@ public sealed partial class SynodClient
     public async Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
         LedgerName ledger, JsonObject request, CancellationToken cancellationToken = default)
     {
+        var sender = RemoteSender("An embedded ledger takes no batch as JSON. Use SubmitBatchAsync.");
         ArgumentNullException.ThrowIfNull(request);
         var isPreview = request["preview"]?.GetValueKind() == JsonValueKind.True;
         return SynodItemsFailedException.ThrowIfAny(
-            await SendBatchAsync(ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken));
+            await SendBatchAsync(sender, ledger, Encoding.UTF8.GetBytes(request.ToJsonString()), isPreview, cancellationToken));
     }
 
     /// <inheritdoc/>
     public async Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local = false, CancellationToken cancellationToken = default)
     {
+        if (_direct is not null)
+        {
+            return await _direct.ReadTransactionAsync(ledger, id, local, cancellationToken).ConfigureAwait(false);
+        }
+
         var path = WithQuery(ApiPath.Transaction(ledger, id), ConsistencyQuery(local));
         return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.TransactionDetails, cancellationToken);
     }
@@ -113,6 +129,11 @@ public sealed partial class SynodClient
         LedgerName ledger, PostPending post, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(post);
+        if (_direct is not null)
+        {
+            return _direct.WriteAsync(ledger, post, post.Id, cancellationToken);
+        }
+
         var path = ApiPath.Transaction(ledger, post.Id) + "/post";
         var request = post is { Amounts: null, EffectiveAt: null, Total: null }
             ? ApiRequest.Post(path)
@@ -125,6 +146,11 @@ public sealed partial class SynodClient
         LedgerName ledger, CapturePending capture, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(capture);
+        if (_direct is not null)
+        {
+            return _direct.WriteAsync(ledger, capture, capture.Id, cancellationToken);
+        }
+
         var body = new PostRequest(capture.Id, capture.Amounts, capture.EffectiveAt, capture.Total);
         return WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, capture.Reservation) + "/post", body, WireJson.Default.PostRequest),
@@ -134,7 +160,8 @@ public sealed partial class SynodClient
 
     /// <inheritdoc/>
     public Task<Written<TransactionDetails>> VoidAsync(
-        LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) => WriteAsync(
+        LedgerName ledger, TransactionId id, CancellationToken cancellationToken = default) =>
+        _direct?.WriteAsync(ledger, new VoidPending(id), id, cancellationToken) ?? WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, id) + "/void"),
             SynodJson.Default.TransactionDetails,
             cancellationToken);
@@ -144,6 +171,11 @@ public sealed partial class SynodClient
         LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(reversal);
+        if (_direct is not null)
+        {
+            return _direct.WriteAsync(ledger, reversal, reversal.Id, cancellationToken);
+        }
+
         var body = ReverseRequest.From(reversal);
         return Released.RefuseAsync(WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, reversal.Reverses) + "/reverse", body, WireJson.Default.ReverseRequest),
@@ -156,6 +188,11 @@ public sealed partial class SynodClient
         LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(change);
+        if (_direct is not null)
+        {
+            return await _direct.ChangeMetadataAsync(ledger, change, cancellationToken).ConfigureAwait(false);
+        }
+
         var body = MarkRequest.From(change);
         return change.Revision is null
             ? await Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged)
@@ -163,7 +200,7 @@ public sealed partial class SynodClient
 
         async Task<int> ReadRevisionAsync() => (await ReadTransactionAsync(ledger, change.Id, local: false, cancellationToken)).Revision;
 
-        Task<TransactionDetails> SendAsync(int? revision) => _sender.AskAsync(
+        async Task<TransactionDetails> SendAsync(int? revision) => await _sender.AskAsync(
             ApiRequest.Patch(ApiPath.Transaction(ledger, change.Id), body with { Revision = revision }, WireJson.Default.MarkRequest),
             SynodJson.Default.TransactionDetails,
             cancellationToken);
@@ -182,12 +219,12 @@ public sealed partial class SynodClient
             items,
             async asked => RepeatedBatch.ResultsOf(
                 await _sender.SendAsync(request(asked), cancellationToken), answer => read(asked, answer)),
-            _sender.Begin,
+            _options.BeginRetries,
             cancellationToken);
 
-    private async Task<IReadOnlyList<ItemResult>> SendBatchAsync(
-        LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => RepeatedBatch.ResultsOf(
-            await _sender.SendAsync(
+    private static async Task<IReadOnlyList<ItemResult>> SendBatchAsync(
+        ApiSender sender, LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => RepeatedBatch.ResultsOf(
+            await sender.SendAsync(
                 ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview }, cancellationToken),
             ReadJson);
 

@@ -14,7 +14,10 @@ namespace Synod.Client;
 public sealed partial class SynodClient : ISynodClient
 {
     private readonly SynodClientOptions _options;
-    private readonly RetryingSender _sender;
+    private readonly ApiSender _sender;
+
+    // Null unless the ledger is embedded.
+    private readonly IDirectCalls? _direct;
 
     /// <summary>
     /// Creates a client of the service at <see cref="SynodClientOptions.Addresses"/>, or else at the HTTP client's base address.
@@ -31,13 +34,22 @@ public sealed partial class SynodClient : ISynodClient
         ClientDeclarations? declarations = null)
     {
         _options = options ?? new SynodClientOptions();
-        _sender = new RetryingSender(http, addresses, limiter, _options);
+        var sender = new RetryingSender(http, addresses, limiter, _options);
+        _sender = sender;
         if (declarations is not null)
         {
             var charts = new ClientCharts(this);
-            _sender.Prepare = (request, cancellationToken) => declarations.BeforeAsync(request, _options, charts, cancellationToken);
+            sender.Prepare = (request, cancellationToken) => declarations.BeforeAsync(request, _options, charts, cancellationToken);
             Prefixes = declarations.Prefixes;
         }
+    }
+
+    /// <summary>Creates the client of an embedded ledger.</summary>
+    internal SynodClient(ApiSender sender, IDirectCalls direct, SynodClientOptions options)
+    {
+        _options = options;
+        _sender = sender;
+        _direct = direct;
     }
 
     /// <summary>The declarations that new ledgers get; null for none.</summary>
@@ -68,6 +80,11 @@ public sealed partial class SynodClient : ISynodClient
 
         Task<Written<LedgerSummary>> CreateAsync(CreateLedger exact)
         {
+            if (_direct is not null)
+            {
+                return _direct.CreateLedgerAsync(exact, cancellationToken);
+            }
+
             var request = new LedgerRequest(exact.Shards, exact.TimeZone == LedgerCalendar.Utc ? null : exact.TimeZone, exact.Together);
             return WriteAsync(
                 ApiRequest.Put(ApiPath.Ledger(exact.Name), request, WireJson.Default.LedgerRequest),
@@ -138,7 +155,12 @@ public sealed partial class SynodClient : ISynodClient
     /// <inheritdoc/>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken = default)
     {
-        var attempt = await _sender.TryOnceAsync(ApiRequest.Get("health/ready"), cancellationToken);
+        if (_direct is not null)
+        {
+            return await _direct.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        var attempt = await ((RetryingSender)_sender).TryOnceAsync(ApiRequest.Get("health/ready"), cancellationToken);
         return attempt.Answer switch
         {
             { IsSuccess: true } => null,
@@ -150,7 +172,8 @@ public sealed partial class SynodClient : ISynodClient
     /// <inheritdoc/>
     public async Task<ServiceDetails> ReadStatusAsync(CancellationToken cancellationToken = default)
     {
-        var attempt = await _sender.TryOnceAsync(ApiRequest.Get("v1/status"), cancellationToken);
+        var sender = RemoteSender("The status is available only over HTTP. Use WhyNotReadyAsync.");
+        var attempt = await sender.TryOnceAsync(ApiRequest.Get("v1/status"), cancellationToken);
         return attempt.Answer switch
         {
             { IsSuccess: true } answer => answer.Read(SynodJson.Default.ServiceDetails),
@@ -170,18 +193,21 @@ public sealed partial class SynodClient : ISynodClient
 
     /// <summary>The heads of up to <see cref="MaxPage"/> ledgers, sleeping ones too.</summary>
     /// <param name="after">Only ledgers whose names come after this; empty to begin with the first.</param>
-    internal Task<HeadList> ReadHeadPageAsync(string after, CancellationToken cancellationToken)
+    internal async Task<HeadList> ReadHeadPageAsync(string after, CancellationToken cancellationToken)
     {
         var path = WithQuery("v1/heads", PageSizeQuery(MaxPage), after.Length == 0 ? "" : Query("cursor", after));
-        return _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.HeadList, cancellationToken);
+        return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.HeadList, cancellationToken);
     }
 
+    /// <summary>The sender for a call that an embedded ledger does not support.</summary>
+    /// <param name="refusal">The message for the client of an embedded ledger.</param>
+    private RetryingSender RemoteSender(string refusal) => _sender as RetryingSender ?? throw new NotSupportedException(refusal);
+
     private async Task<Written<T>> WriteAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-        where T : class
-    {
-        var answer = await _sender.SendAsync(request, cancellationToken);
-        return new Written<T>(answer.Status == 201, answer.Read(type));
-    }
+        where T : class => WrittenOf(await _sender.SendAsync(request, cancellationToken), type);
+
+    private static Written<T> WrittenOf<T>(ApiAnswer answer, JsonTypeInfo<T> type)
+        where T : class => new(answer.Status == 201, answer.Read(type));
 
     private PagedList<TPage, T> ListOf<TPage, T>(
         string path, JsonTypeInfo<TPage> type, CancellationToken cancellationToken, params ReadOnlySpan<string> query)

@@ -60,6 +60,9 @@ public sealed record SynodClientOptions
     /// <summary>True if a text has only the characters of a key or a token: printable ASCII without spaces.</summary>
     internal static bool CanBeKey(string text) => !text.AsSpan().ContainsAnyExceptInRange('!', '~');
 
+    /// <summary>Begins the count of a call's attempts and time.</summary>
+    internal RetrySchedule BeginRetries() => new(Retry, Clock, Jitter);
+
     /// <summary>The keys that a receipt is verified against.</summary>
     /// <exception cref="InvalidOperationException">No key is trusted.</exception>
     internal IReadOnlyList<VerifierKey> KeysOr(IReadOnlyList<VerifierKey>? trusted) =>

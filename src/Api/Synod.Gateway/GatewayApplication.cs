@@ -77,6 +77,31 @@ public static class GatewayApplication
     /// </summary>
     internal static void UseSynodFastPath(this WebApplication app) => app.UseMiddleware<FastPath>(GatewayParts.From(app.Services));
 
+    /// <summary>Maps the routes that every host has, and that an embedded client calls in memory.</summary>
+    internal static void MapLedgerRoutes(IEndpointRouteBuilder api, bool mapsDeletion)
+    {
+        LedgerEndpoints.Map(api);
+        if (mapsDeletion)
+        {
+            DeletionEndpoints.Map(api);
+        }
+
+        AccountEndpoints.Map(api);
+        TransactionEndpoints.Map(api);
+        JournalEndpoints.Map(api);
+        PendingEndpoints.Map(api);
+        BatchEndpoints.Map(api);
+        ChartEndpoints.Map(api);
+        MetadataEndpoints.Map(api);
+        GrantEndpoints.Map(api);
+        ErasureEndpoints.Map(api);
+        EventEndpoints.Map(api);
+        WebhookEndpoints.Map(api);
+        BlockEndpoints.Map(api);
+        TileEndpoints.Map(api);
+        ReplicaEndpoints.MapBlocks(api);
+    }
+
     private static RouteGroupBuilder MapOnOwnServices(WebApplication app)
     {
         var isGuest = app.Services.GetRequiredService<GatewayOptions>().IsGuest;
@@ -100,31 +125,13 @@ public static class GatewayApplication
 
         var all = app.MapGroup("");
         ((IEndpointConventionBuilder)all).Finally(AnswerHead);
-        var api = all.MapGroup("").WithMetadata(GatewayParts.From(app.Services));
-        LedgerEndpoints.Map(api);
-        if (!isGuest || app.Services.GetRequiredService<GatewayOptions>().MapsDeletion)
-        {
-            DeletionEndpoints.Map(api);
-        }
-
-        AccountEndpoints.Map(api);
-        TransactionEndpoints.Map(api);
-        JournalEndpoints.Map(api);
-        PendingEndpoints.Map(api);
-        BatchEndpoints.Map(api);
-        ChartEndpoints.Map(api);
-        MetadataEndpoints.Map(api);
-        GrantEndpoints.Map(api);
-        ErasureEndpoints.Map(api);
-        EventEndpoints.Map(api);
-        WebhookEndpoints.Map(api);
-        BlockEndpoints.Map(api);
-        TileEndpoints.Map(api);
-        ReplicaEndpoints.MapBlocks(api);
+        var parts = GatewayParts.From(app.Services);
+        var api = all.MapGroup("").WithMetadata(parts);
+        MapLedgerRoutes(api, mapsDeletion: !isGuest || parts.Options.MapsDeletion);
         if (!isGuest)
         {
             KeyEndpoints.Map(api);
-            HeadEndpoints.Map(api);
+            HeadEndpoints.Map(api, parts);
             SubscriptionEndpoints.Map(api);
         }
 

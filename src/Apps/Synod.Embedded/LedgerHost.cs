@@ -100,7 +100,7 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
     }
 
     private Task DeclareAsync(ILedgerService ledgers) => _declarations.ApplyAsync(
-        new EmbeddedClient(new Opened(ledgers), _options.Client, _options.Gateway), waits: false, CancellationToken.None);
+        EmbeddedClient.Create(new Opened(ledgers), _options.Client, _options.Gateway), waits: false, CancellationToken.None);
 
     private OpenLedgers OpenStore()
     {

@@ -73,12 +73,9 @@ public static class SynodLedgerServices
         // A test may have added its own host already.
         services.TryAddSingleton(CreateHost);
         services.AddSingleton(provider => provider.GetRequiredService<ILedgerHost>().Ledgers);
-        services.AddSingleton<ISynodClient>(provider => new EmbeddedClient(
-            provider.GetRequiredService<ILedgerHost>(), OptionsOf(provider).Client, OptionsOf(provider).Gateway)
-        {
-            Memory = provider.GetRequiredService<MemoryBudget>(),
-            Declarations = ClientDeclarations.Of(provider),
-        });
+        services.AddSingleton<ISynodClient>(provider => EmbeddedClient.Create(
+            provider.GetRequiredService<ILedgerHost>(), OptionsOf(provider).Client, OptionsOf(provider).Gateway,
+            provider.GetRequiredService<MemoryBudget>(), ClientDeclarations.Of(provider)));
 
         // LedgerHost applies the declarations as it opens, which must not happen before the host has bound its addresses.
         LedgerDeclarations.AddTo(services);

@@ -77,6 +77,6 @@ public sealed class SynodTestLedger : ILedgerHost, IAsyncDisposable, IDisposable
     /// <summary>The client of one application. Several may share this ledger, each with declarations of its own.</summary>
     internal ISynodClient ClientWith(ClientDeclarations? declarations) => declarations is null ? Client : CreateClient(declarations);
 
-    private EmbeddedClient CreateClient(ClientDeclarations? declarations) =>
-        new(this, new SynodClientOptions(), new GatewayOptions { AllowsPrivateWebhooks = true }) { Declarations = declarations };
+    private SynodClient CreateClient(ClientDeclarations? declarations) => EmbeddedClient.Create(
+        this, new SynodClientOptions(), new GatewayOptions { AllowsPrivateWebhooks = true }, declarations: declarations);
 }

@@ -27,7 +27,7 @@ public abstract class ThreeWays : IAsyncLifetime, IDisposable
 
     protected AccessControl Access => Silo.Services.GetRequiredService<ClusterPorts>().Access!;
 
-    protected ISynodClient InProcess => new EmbeddedClient(new OpenLedgers(Silo.Ledgers), new(), Options);
+    protected ISynodClient InProcess => EmbeddedClient.Create(new OpenLedgers(Silo.Ledgers), new(), Options);
 
     public async Task InitializeAsync()
     {

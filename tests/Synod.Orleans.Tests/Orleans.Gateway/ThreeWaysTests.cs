@@ -12,7 +12,7 @@ namespace Synod.Orleans.Tests;
 [Trait("Tier", "Thorough")]
 public sealed class ThreeWaysTests : ThreeWays
 {
-    // Grains never differ from HTTP. The embedded client does in these, in the words of problems, and in the limit of sums.
+    // Grains never differ from HTTP. The embedded client does in these, and in the words of problems.
     private static readonly string[] EmbeddedDifferences =
     [
         "ChangeAccountAsync: 422 account-not-found", "ReadBlockAsync: 404 block-not-found", "SubmitBulkAsync: ok",
@@ -71,7 +71,7 @@ public sealed class ThreeWaysTests : ThreeWays
 
     [Fact]
     [Trait("Tier", "Long")]
-    public async Task Only_embedded_sums_have_no_limit()
+    public async Task Sums_have_the_same_limit_in_every_way()
     {
         var shop = (await EveryCall.OpenAsync(InProcess, "shop")).Ledger;
         foreach (var some in Enumerable.Range(0, SumAccounts.MaxSums).Chunk(5_000))
@@ -80,12 +80,12 @@ public sealed class ThreeWaysTests : ThreeWays
                 shop, [.. some.Select(n => new OpenAccount(AccountId.Parse($"a{n}"), Asset.Parse("EUR/2")))]);
         }
 
-        Assert.Equal(SumAccounts.MaxSums, await OverGrains().SumBalancesAsync(shop, new() { Prefix = "a", Group = 1 }).CountAsync());
-        Assert.Equal(SumAccounts.MaxSums + 2, await InProcess.SumBalancesAsync(shop, new() { Group = 1 }).CountAsync());
-        foreach (var client in new[] { OverHttp(), OverGrains() })
+        foreach (var client in new[] { OverHttp(), InProcess, OverGrains() })
         {
-            await Assert.ThrowsAsync<SynodProblemException>(
+            Assert.Equal(SumAccounts.MaxSums, await client.SumBalancesAsync(shop, new() { Prefix = "a", Group = 1 }).CountAsync());
+            var refused = await Assert.ThrowsAsync<SynodProblemException>(
                 async () => await client.SumBalancesAsync(shop, new() { Group = 1 }).CountAsync());
+            Assert.Equal((400, "query.group"), (refused.Status, Assert.Single(refused.Errors).Path));
         }
     }
 

@@ -16,7 +16,7 @@ public class EmbeddedLimitTests
         await using var ledgers = new WatchedLedgers();
         var clock = new ManualTimeProvider();
         var options = new SynodClientOptions { MaxCallsInFlight = 1, Clock = clock };
-        var client = new EmbeddedClient(new OpenLedgers(ledgers), options, new GatewayOptions());
+        var client = EmbeddedClient.Create(new OpenLedgers(ledgers), options, new GatewayOptions());
         await client.CreateLedgerAsync(Samples.Bank, shards: 1, default);
         var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         ledgers.Gate = gate.Task;

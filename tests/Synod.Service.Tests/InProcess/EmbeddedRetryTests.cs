@@ -16,7 +16,7 @@ public class EmbeddedRetryTests
     {
         await using var ledgers = new WatchedLedgers();
         var host = new FailingHost(ledgers);
-        var client = new EmbeddedClient(host, new SynodClientOptions { Jitter = () => 0 }, new GatewayOptions());
+        var client = EmbeddedClient.Create(host, new SynodClientOptions { Jitter = () => 0 }, new GatewayOptions());
         await client.CreateLedgerAsync(Samples.Bank, shards: 1, default);
         var change = new ChangeAccount(AccountId.Parse("ada"), null) { Metadata = Metadata.Of(("name", "Ada")) };
         host.Faults.Enqueue(new SynodOutcomeUnknownException("The result was lost."));

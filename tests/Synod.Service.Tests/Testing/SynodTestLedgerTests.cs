@@ -102,6 +102,23 @@ public class SynodTestLedgerTests
         Assert.False(context.WasUsed);
     }
 
+    [Fact]
+    public async Task Calls_that_take_a_route_do_not_resume_in_the_synchronization_context_of_a_caller()
+    {
+        await using var ledger = new SynodTestLedger();
+        var client = await OpenAsync(ledger.Client, shards: 3);
+        var (original, context) = (SynchronizationContext.Current, new WatchedContext());
+
+        SynchronizationContext.SetSynchronizationContext(context);
+        var calls = Task.WhenAll(
+            client.SetChartAsync(Shop, [new("*")]), client.ReadBalanceProofAsync(Shop, Accounts[0]),
+            client.ReadAccountsAsync(Shop, Accounts), client.ReadKeysAsync(Shop));
+        SynchronizationContext.SetSynchronizationContext(original);
+        await calls;
+
+        Assert.False(context.WasUsed);
+    }
+
     private static SubmitTransaction Pay(string id, int from, int to) =>
         new(TransactionId.Parse(id), new Transfer(Accounts[from], Accounts[to], new Amount(1)));
 

@@ -74,6 +74,9 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
 {
     private const int UriTooLong = 414;
 
+    /// <summary>The body as an object, from an embedded ledger; null if the body is in bytes.</summary>
+    public object? Model { get; init; }
+
     /// <summary>The query of the next page, where the body does not say it; null for none.</summary>
     public string? NextPage { get; init; }
 
@@ -97,11 +100,19 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
     /// <summary>True for a failure without one of Synod's problems. A proxy may send it after it has passed the request on.</summary>
     public bool IsForeign => !IsSuccess && ReadProblem().Code.Length == 0;
 
+    /// <summary>The query in a header such as <c>Link: &lt;?cursor=x&gt;; rel="next"</c> (RFC 8288); null for none.</summary>
+    public static string? NextPageIn(string? link) => link is ['<', '?', ..] ? link[1..link.IndexOf('>', StringComparison.Ordinal)] : null;
+
     /// <summary>Reads the body.</summary>
     /// <exception cref="SynodProtocolException">The body does not conform to the API.</exception>
     public T Read<T>(JsonTypeInfo<T> type)
         where T : class
     {
+        if (Model is not null)
+        {
+            return (T)Model;
+        }
+
         try
         {
             return JsonSerializer.Deserialize(Body, type) ?? throw new JsonException("The response is null.");

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Synod.Client;
 
@@ -11,6 +10,7 @@ namespace Synod.Client;
 /// reached the ledger: only then is a failed write's outcome unknown.
 /// </summary>
 internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, CallLimiter limiter, SynodClientOptions options)
+    : ApiSender
 {
     // With several addresses, a node that has not answered is probed: a few times soon, and then less often.
     private const int EarlyProbes = 3;
@@ -27,16 +27,22 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     /// <summary>Runs before the first attempt of each request that is retried; null for nothing.</summary>
     public Func<ApiRequest, CancellationToken, Task>? Prepare { get; set; }
 
-    /// <summary>Sends a request, and returns the first successful answer.</summary>
-    /// <exception cref="SynodException">See the derived types.</exception>
-    public async Task<ApiAnswer> SendAsync(ApiRequest request, CancellationToken cancellationToken)
+    // The answer has to come before the attempt is given up: by this client, or after 10 seconds by .NET's standard resilience handler.
+    public override int EventWaitSeconds => Math.Min(8, (int)_policy.AttemptTime.TotalSeconds / 2);
+
+    protected override bool ResumesInContext => true;
+
+    public override bool IsOutage(SynodException failure) => Outages.IsOfService(failure);
+
+    protected override async Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken)
     {
+        ApiPath.RefuseDotSegments(request.Path);
         if (Prepare is not null)
         {
             await Prepare(request, cancellationToken);
         }
 
-        var schedule = Begin();
+        var schedule = options.BeginRetries();
         var mayHaveHappened = false;
         var kind = ApiPath.KindOf(request.Method.Method, request.Path);
         var ledger = ApiPath.LedgerIn(request.Path);
@@ -91,11 +97,6 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         }
     }
 
-    /// <summary>Sends, and reads the body of the answer.</summary>
-    /// <exception cref="SynodException">See the derived types.</exception>
-    public async Task<T> AskAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-        where T : class => (await SendAsync(request, cancellationToken)).Read(type);
-
     /// <summary>Sends a read without retries: at most once to each address, until a node serves it.</summary>
     public async Task<Attempt> TryOnceAsync(ApiRequest request, CancellationToken cancellationToken)
     {
@@ -108,9 +109,6 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             }
         }
     }
-
-    /// <summary>A new count of attempts and time.</summary>
-    public RetrySchedule Begin() => new(_policy, _clock, options.Jitter);
 
     private async Task<Attempt> TryAtAsync(Uri server, ApiRequest request, TimeSpan remaining, CancellationToken cancellationToken)
     {
@@ -204,7 +202,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
             var body = await response.Content.ReadAsByteArrayAsync(either.Token);
             var answer = new ApiAnswer((int)response.StatusCode, body, RetryAfter(response))
             {
-                NextPage = NextPage(response),
+                NextPage = ApiAnswer.NextPageIn(Header(response, "Link")),
                 Location = response.IsSuccessStatusCode ? null : response.Headers.Location,
                 IsOfWrite = request.IsWrite,
                 Silo = Header(response, LeaderHints.SiloHeader),
@@ -229,12 +227,6 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
 
     private static string? Header(HttpResponseMessage response, string name) =>
         response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
-
-    // <?cursor=...>; rel="next", relative to what was asked for (RFC 8288).
-    private static string? NextPage(HttpResponseMessage response) =>
-        response.Headers.TryGetValues("Link", out var links) && links.FirstOrDefault() is ['<', '?', ..] link
-            ? link[1..link.IndexOf('>', StringComparison.Ordinal)]
-            : null;
 
     private TimeSpan? RetryAfter(HttpResponseMessage response)
     {

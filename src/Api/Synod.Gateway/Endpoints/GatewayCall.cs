@@ -40,7 +40,7 @@ internal sealed class GatewayCall : LedgerCall
     public TimeProvider Time => _parts.Time;
 
     /// <summary>The request's turn to make an answer that may be large.</summary>
-    public AnswerTurns.Turn Turn => field ??= _parts.Turns.For(Http);
+    public AnswerTurns.Turn Turn => field ??= _parts.Turns?.For(Http) ?? AnswerTurns.Turn.Unlimited;
 
     /// <summary>True once the host has begun to stop.</summary>
     public bool IsStopping => _parts.Stopping.IsCancellationRequested;
@@ -98,7 +98,7 @@ internal sealed class GatewayCall : LedgerCall
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Http.RequestAborted, _parts.Stopping);
         try
         {
-            return await _parts.Mediator.Send(new Ask<T>(ledger, question), end.Token);
+            return await _parts.SendAsync(new Ask<T>(ledger, question), end.Token);
         }
         catch (OperationCanceledException) when (_parts.Stopping.IsCancellationRequested)
         {
@@ -191,13 +191,13 @@ internal sealed class GatewayCall : LedgerCall
     {
         _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
         var chart = ServiceCharts.BeforeAsync(request, _parts.Declared, _parts.Ledgers, Http.RequestAborted);
-        return chart.IsCompletedSuccessfully ? _parts.Mediator.Send(request, Http.RequestAborted) : SendAfterAsync(chart, request);
+        return chart.IsCompletedSuccessfully ? _parts.SendAsync(request, Http.RequestAborted) : SendAfterAsync(chart, request);
     }
 
     private async Task<T> SendAfterAsync<T>(Task chart, IRunnable<T> request)
     {
         await chart;
-        return await _parts.Mediator.Send(request, Http.RequestAborted);
+        return await _parts.SendAsync(request, Http.RequestAborted);
     }
 
     private async Task<RequestBody> ReadBodyAsync(BodyTypes types)

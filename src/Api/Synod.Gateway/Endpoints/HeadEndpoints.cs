@@ -8,13 +8,13 @@ namespace Synod.Gateway;
 /// <summary>The heights of all shards, for readers of many ledgers (docs/reference/api/blocks.md).</summary>
 internal static class HeadEndpoints
 {
-    public static void Map(IEndpointRouteBuilder routes)
+    private delegate Task<ShardHeads> HeadReader(GatewayCall call);
+
+    /// <param name="parts">The parts of the one host that the route serves, whose callers then share their reads; null for none.</param>
+    public static void Map(IEndpointRouteBuilder routes, GatewayParts? parts)
     {
-        var parts = GatewayParts.From(routes.ServiceProvider);
-        var readRecent = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadRecentHeadsAsync(token));
-        var readAll = new PlainRead<ShardHeads>("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token));
-        var recent = new CachedCall<ShardHeads>(() => parts.Mediator.Send(readRecent), parts.Time);
-        var all = new CachedCall<ShardHeads>(() => parts.Mediator.Send(readAll), parts.Time);
+        var recent = ReaderOf(new("read-heads", null, (ledgers, token) => ledgers.ReadRecentHeadsAsync(token)), parts);
+        var all = ReaderOf(new("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token)), parts);
         routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(recent, all, call)).Produces<HeadList>().Document(new()
         {
             Id = "ListHeads",
@@ -33,7 +33,18 @@ internal static class HeadEndpoints
         });
     }
 
-    private static async Task<IResult> ReadAsync(CachedCall<ShardHeads> recent, CachedCall<ShardHeads> whole, GatewayCall call)
+    private static HeadReader ReaderOf(PlainRead<ShardHeads> read, GatewayParts? parts)
+    {
+        if (parts is null)
+        {
+            return call => call.SendAsync(read);
+        }
+
+        var cached = new CachedCall<ShardHeads>(() => parts.SendAsync(read, CancellationToken.None), parts.Time);
+        return call => cached.Ask().Answer.WaitAsync(call.Http.RequestAborted);
+    }
+
+    private static async Task<IResult> ReadAsync(HeadReader recent, HeadReader whole, GatewayCall call)
     {
         var since = call.Query.Time("since");
         var changedSince = call.Query.Time("changedSince");
@@ -45,7 +56,7 @@ internal static class HeadEndpoints
         }
 
         call.Errors.ThrowIfAny();
-        var heads = await recent.Ask().Answer.WaitAsync(call.Http.RequestAborted);
+        var heads = await recent(call);
         if (ledger is { } name)
         {
             heads = await call.AddStoredHeadAsync(heads, name);
@@ -57,9 +68,7 @@ internal static class HeadEndpoints
         }
         else if (!heads.Covers(null))
         {
-            heads = await (limit > ReadStatement.MaxLimit
-                ? whole.Ask().Answer.WaitAsync(call.Http.RequestAborted)
-                : call.ReadHeadPageAsync(after, limit + 1));
+            heads = await (limit > ReadStatement.MaxLimit ? whole(call) : call.ReadHeadPageAsync(after, limit + 1));
         }
 
         var (page, next) = heads.Page(after, limit);

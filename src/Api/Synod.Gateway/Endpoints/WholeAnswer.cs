@@ -59,10 +59,22 @@ internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int s
         && !request.Path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase);
 }
 
+/// <summary>An answer whose body is still an object, which an embedded client takes in place of its JSON.</summary>
+internal interface IModelAnswer
+{
+    object? Model { get; }
+
+    int Status { get; }
+}
+
 /// <summary>One JSON value as the answer.</summary>
-internal sealed class JsonAnswer<T>(T body, int status) : IResult
+internal sealed class JsonAnswer<T>(T body, int status) : IResult, IModelAnswer
 {
     private T? _body = body;
+
+    public object? Model => _body;
+
+    public int Status => status;
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {

@@ -67,6 +67,7 @@ internal static class ClientExceptions
         problem.Type.Status,
         new Problem(problem.Type.Urn, problem.Type.Title, problem.Type.Status, problem.Detail)
         {
+            Errors = problem.Errors?.Select(error => new ProblemError(error.Path, error.Message)).ToArray(),
             Item = problem.Item,
             After = problem.After,
             Processes = problem.Processes,

@@ -7,28 +7,18 @@ namespace Synod.Embedded;
 /// <content>Transactions.</content>
 internal sealed partial class EmbeddedClient
 {
-    public Task<Written<TransactionDetails>> SubmitAsync(
-        LedgerName ledger, SubmitTransaction transaction, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(transaction);
-        return WriteAsync(ledger, transaction, transaction.Id, cancellationToken);
-    }
-
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) => SubmitEachAsync(
             ledger, transactions, ColumnsOf,
             (asked, i) => asked is TransactionBatch batch ? batch.IdOf(i).Value : asked[i].Id.Value, cancellationToken);
-
-    public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
-        LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) =>
-        SubmitManyAsync(ledger, transactions, cancellationToken);
 
     public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {
         var areTogether = atomic || preview;
         return RepeatedBatch.SubmitAsync(
-            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), Begin, cancellationToken, areTogether);
+            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), options.BeginRetries, cancellationToken,
+            areTogether);
 
         async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
         {
@@ -52,36 +42,8 @@ internal sealed partial class EmbeddedClient
                 ?? throw ClientExceptions.Of(NotFoundProblems.Transaction(ledger, id))),
             cancellationToken);
 
-    public Task<Written<TransactionDetails>> PostAsync(
-        LedgerName ledger, TransactionId id, IReadOnlyList<Amount>? amounts, CancellationToken cancellationToken) =>
-        PostAsync(ledger, new PostPending(id, amounts), cancellationToken);
-
-    public Task<Written<TransactionDetails>> PostAsync(LedgerName ledger, PostPending post, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(post);
-        return WriteAsync(ledger, post, post.Id, cancellationToken);
-    }
-
-    public Task<Written<TransactionDetails>> CaptureAsync(
-        LedgerName ledger, CapturePending capture, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(capture);
-        return WriteAsync(ledger, capture, capture.Id, cancellationToken);
-    }
-
-    public Task<Written<TransactionDetails>> VoidAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken) =>
-        WriteAsync(ledger, new VoidPending(id), id, cancellationToken);
-
-    public Task<Written<TransactionDetails>> ReverseAsync(
-        LedgerName ledger, ReverseTransaction reversal, CancellationToken cancellationToken)
-    {
-        ArgumentNullException.ThrowIfNull(reversal);
-        return WriteAsync(ledger, reversal, reversal.Id, cancellationToken);
-    }
-
     public async Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(change);
         return change.Revision is null
             ? await Revisions.ChangeUnconditionallyAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged)
             : await SendAsync(change.Revision);
@@ -92,10 +54,7 @@ internal sealed partial class EmbeddedClient
             (await WriteAsync(ledger, change with { Revision = revision }, change.Id, cancellationToken)).Value;
     }
 
-    public Task<MetadataHistory> ReadMetadataHistoryAsync(LedgerName ledger, TransactionId id, CancellationToken cancellationToken) =>
-        AskAsync(call => call.ReadMetadataHistoryAsync(ledger, id, keys: null), cancellationToken);
-
-    private Task<Written<TransactionDetails>> WriteAsync(
+    public Task<Written<TransactionDetails>> WriteAsync(
         LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken)
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(command));
@@ -154,7 +113,7 @@ internal sealed partial class EmbeddedClient
 
                 return items;
             },
-            Begin,
+            options.BeginRetries,
             cancellationToken,
             areDone: answered => answered is BatchResults { AreDone: true });
 }

@@ -3,102 +3,56 @@ using Synod.Gateway;
 
 namespace Synod.Embedded;
 
-/// <summary>The calls of a client, answered by the ledgers of this process: without HTTP, and without JSON.</summary>
+/// <summary>
+/// Connects a <see cref="SynodClient"/> to the ledgers of this process. It executes the <see cref="IDirectCalls"/> itself, and takes the
+/// client's other requests to <see cref="EmbeddedRoutes"/>. Both ways share the wait for declarations, the limit of calls and the retries.
+/// </summary>
 /// <remarks>
-/// It differs from the client over HTTP in a few errors. Changing an unknown account is a 422 and not a 404. The key changes of an unknown
-/// ledger are an error and not empty. A malformed item does not fail a bulk call. A malformed request's detail names the argument and not
-/// the JSON field.
+/// The direct calls differ from their routes in a few errors, which docs/concepts/deployment-modes.md lists. The detail of a malformed one
+/// names the argument, and not the JSON field.
 /// </remarks>
-/// <param name="host">The ledgers.</param>
-/// <param name="options">When to give up, and which keys to trust.</param>
-/// <param name="gateway">Where webhooks may be sent.</param>
-internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOptions options, GatewayOptions gateway)
-    : ISynodClient, IEventPages
+internal sealed partial class EmbeddedClient(
+    ILedgerHost host, SynodClientOptions options, GatewayOptions gateway, MemoryBudget memory, ClientDeclarations? declarations)
+    : IDirectCalls
 {
     // The client does not tell ledgers apart: its limit is far above what one shard needs.
     private const string AnyLedger = "";
 
     private readonly CallLimiter _limiter = new(CallLimits.OfClient(options, CallLimits.OfEmbeddedClient), options.Clock);
 
-    /// <summary>The memory for writes, which a host shares with its gateway.</summary>
-    public MemoryBudget Memory { get; init; } = MemoryBudget.ForWrites(gateway.Memory, options.Clock);
-
-    /// <summary>The application's declarations; null for none.</summary>
-    public ClientDeclarations? Declarations { get; init; }
-
-    public Task<Written<LedgerSummary>> CreateLedgerAsync(LedgerName name, int shards, CancellationToken cancellationToken) =>
-        CreateLedgerAsync(new CreateLedger(name, shards), cancellationToken);
+    /// <summary>Creates the client of an embedded ledger.</summary>
+    /// <param name="host">The ledgers.</param>
+    /// <param name="options">When to give up, and which keys to trust.</param>
+    /// <param name="gateway">Where webhooks may be sent, and how many items a batch may have.</param>
+    /// <param name="memory">The memory for writes that the host shares with its gateway; null for a budget of the client's own.</param>
+    /// <param name="declarations">The application's declarations; null for none.</param>
+    public static SynodClient Create(
+        ILedgerHost host, SynodClientOptions options, GatewayOptions gateway, MemoryBudget? memory = null,
+        ClientDeclarations? declarations = null)
+    {
+        memory ??= MemoryBudget.ForWrites(gateway.Memory, options.Clock);
+        var direct = new EmbeddedClient(host, options, gateway, memory, declarations);
+        var routes = new EmbeddedRoutes(gateway.AllowsPrivateWebhooks, memory, declarations?.Prefixes);
+        return new SynodClient(new RouteSender(direct, routes), direct, options) { Prefixes = declarations?.Prefixes };
+    }
 
     public Task<Written<LedgerSummary>> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken)
     {
-        ArgumentNullException.ThrowIfNull(ledger);
-        return Declarations?.Prefixes.CreateAsync(ledger, CreateAsync, new ClientCharts(this), cancellationToken) ?? CreateAsync(ledger);
-
-        Task<Written<LedgerSummary>> CreateAsync(CreateLedger exact)
-        {
-            ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(exact)
-                ?? (LedgerCalendar.TryFindName(exact.TimeZone, out _) ? null : $"Unknown time zone '{exact.TimeZone}'. Use an IANA name."));
-            return AskAsync(
-                async call =>
-                {
-                    var creation = await call.SendAsync(new CreateLedgerCommand(exact));
-                    return new Written<LedgerSummary>(!ProblemMapper.Done(creation.Result).IsRepeat, ResponseMapper.Of(creation.Ledger!));
-                },
-                cancellationToken);
-        }
+        ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(ledger)
+            ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name."));
+        return AskAsync(
+            async call =>
+            {
+                var creation = await call.SendAsync(new CreateLedgerCommand(ledger));
+                return new Written<LedgerSummary>(!ProblemMapper.Done(creation.Result).IsRepeat, ResponseMapper.Of(creation.Ledger!));
+            },
+            cancellationToken);
     }
 
-    public Task<LedgerDetails> ReadLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(call => call.ReadLedgerAsync(name), cancellationToken);
-
-    public Task<DeletionDetails> DeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.DeleteLedgerAsync(name), keys: null), cancellationToken);
-
-    public Task<DeletionDetails> UndeleteLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.UndeleteLedgerAsync(name), keys: null), cancellationToken);
-
-    public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        PurgeLedgerAsync(name, force: false, cancellationToken);
-
-    public Task<DeletionDetails> PurgeLedgerAsync(LedgerName name, bool force, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.PurgeLedgerAsync(name, force), keys: null), cancellationToken);
-
-    public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.ReadDeletionAsync(name), keys: null), cancellationToken);
-
-    public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
-        AskAsync(call => call.SendAsync(new AcceptClockCommand()), cancellationToken);
-
-    public Task<int> RaiseFormatAsync(CancellationToken cancellationToken) =>
-        AskAsync(call => call.SendAsync(new RaiseFormatCommand()), cancellationToken);
-
-    public Task<LedgerDetails> CloseBooksAsync(LedgerName name, Timestamp before, CancellationToken cancellationToken) =>
-        AskAsync(call => call.CloseBooksAsync(name, before), cancellationToken);
-
-    public Task<ChartDetails> SetChartAsync(
-        LedgerName ledger, IReadOnlyList<ChartRule> rules, int? revision, CancellationToken cancellationToken) =>
-        ChangeChartAsync(ledger, new ChangeChart(rules, revision), cancellationToken);
-
-    public Task<ChartDetails> DeclareChartAsync(
-        LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration? declaration, CancellationToken cancellationToken)
-    {
-        var change = new ChangeChart(rules, revision) { Declaration = declaration, Releases = declaration is null };
-        return ChangeChartAsync(ledger, change, cancellationToken);
-    }
-
-    public Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        AskAsync(async call => ResponseMapper.Of(await call.AskAsync(ledger, new ReadChart())), cancellationToken);
-
-    public Task<ErasureDetails> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
-        AskAsync(call => call.EraseMetadataAsync(ledger, owner), cancellationToken);
-
-    public Task<HeadList> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
-        AskAsync(
-            async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).Since(since)), cancellationToken);
-
-    public Task<HeadList> ReadChangedHeadsAsync(Timestamp since, CancellationToken cancellationToken) =>
-        AskAsync(
-            async call => ResponseMapper.Of((await HeadsAsync(call.Ledgers, since, cancellationToken)).AsChanges()), cancellationToken);
+    public Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken) => AskAsync(
+        async call => (await call.AskAsync(ledger, new FindBlock(shard, height))
+            ?? throw ClientExceptions.Of(NotFoundProblems.Block(ledger, shard, height))).ToArray(),
+        cancellationToken);
 
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {
@@ -112,19 +66,6 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         }
     }
 
-    private Task<ChartDetails> ChangeChartAsync(LedgerName ledger, ChangeChart change, CancellationToken cancellationToken)
-    {
-        ClientExceptions.ThrowIfMalformed(change.Revision < 0
-            ? FieldRules.Revision + "."
-            : change.Rules.Select(rule => rule.Problem()).OfType<string>().FirstOrDefault() ?? change.Declaration?.Problem());
-        return AskAsync(call => call.SetChartAsync(ledger, change), cancellationToken);
-    }
-
-    private static async Task<ShardHeads> HeadsAsync(ILedgerService ledgers, Timestamp? since, CancellationToken cancellationToken) =>
-        since is { } time
-            ? await ledgers.AddChangedHeadsAsync(await ledgers.ReadRecentHeadsAsync(cancellationToken), time, cancellationToken)
-            : await ledgers.ReadHeadsAsync(cancellationToken);
-
     /// <summary>Asks until there is an answer, within the bounds of the <see cref="RetryPolicy"/>, as a client over HTTP does.</summary>
     private Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken) =>
         AskAsync(CallKind.Ordinary, ask, cancellationToken);
@@ -134,9 +75,9 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
         // The caller gets its context back when this method returns its task.
         SynchronizationContext.SetSynchronizationContext(null);
-        if (Declarations is not null)
+        if (declarations is not null)
         {
-            await Declarations.WaitAsync(options, cancellationToken);
+            await declarations.WaitAsync(options, cancellationToken);
         }
 
         RetrySchedule? schedule = null;
@@ -146,7 +87,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         {
             if (kind != CallKind.Unlimited && !_limiter.TryEnter(AnyLedger))
             {
-                schedule ??= Begin();
+                schedule ??= options.BeginRetries();
                 var isUrgent = kind == CallKind.Urgent || unknown is not null;
                 var waiting = new WaitingCall(AnyLedger, isUrgent, ContentBytes: 0, schedule.Patience);
                 if (!await _limiter.WaitAsync(waiting, cancellationToken))
@@ -159,7 +100,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             try
             {
                 var ledgers = await host.OpenedAsync(cancellationToken);
-                return await ask(new DirectCall(ledgers, Memory, Declarations?.Prefixes, cancellationToken));
+                return await ask(new DirectCall(ledgers, memory, declarations?.Prefixes, cancellationToken));
             }
             catch (Exception e) when (ClientExceptions.Of(e) is { } known)
             {
@@ -174,7 +115,7 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
             }
 
             unknown = failure as SynodOutcomeUnknownException ?? unknown;
-            schedule ??= Begin();
+            schedule ??= options.BeginRetries();
             if (!ClientExceptions.IsPassing(failure) || !await schedule.WaitAsync(null, cancellationToken))
             {
                 throw unknown is null ? failure : AfterUnknown(unknown, failure);
@@ -192,7 +133,22 @@ internal sealed partial class EmbeddedClient(ILedgerHost host, SynodClientOption
         _ => last,
     };
 
-    private RetrySchedule Begin() => new(options.Retry, options.Clock, options.Jitter);
+    /// <summary>Sends the requests of all calls that are not direct.</summary>
+    private sealed class RouteSender(EmbeddedClient client, EmbeddedRoutes routes) : ApiSender
+    {
+        public override int EventWaitSeconds => 15;
+
+        // So a caller may block on a call, even in a context with one thread.
+        protected override bool ResumesInContext => false;
+
+        // Nothing reopens ledgers that this process has closed, so that ends a stream.
+        public override bool IsOutage(SynodException failure) => ClientExceptions.IsPassing(failure);
+
+        protected override Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken) => client.AskAsync(
+            ApiPath.KindOf(request.Method.Method, request.Path),
+            call => routes.SendAsync(request, call.Ledgers, cancellationToken),
+            cancellationToken);
+    }
 
     /// <summary>One attempt. Its requests bypass the mediator.</summary>
     private sealed class DirectCall(

@@ -56,7 +56,7 @@ internal static class WebhookInput
         Replay.Read(ref json, errors, defaults: null, new(Cursors: cursors));
 
     /// <summary>Reads the cursor of an event, or <c>start</c>; false if the text is neither.</summary>
-    public static bool TryParse(string? text, ListCursor cursors, out IReadOnlyList<ulong> positions)
+    private static bool TryParse(string? text, ListCursor cursors, out IReadOnlyList<ulong> positions)
     {
         positions = [];
         if (text == "start")

@@ -45,17 +45,25 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
     private static int CountOf(GatewayOptions options) => (int)Math.Max(2, options.Memory / MemoryPerTurn);
 
     /// <summary>The turn of one request. A request that waits for news takes it once for each read.</summary>
-    internal sealed class Turn(AnswerTurns turns, CancellationToken aborted) : IDisposable
+    internal sealed class Turn(AnswerTurns? turns, CancellationToken aborted) : IDisposable
     {
         private Lease? _scan;
         private Lease? _memory;
         private Lease? _largeBlock;
+
+        /// <summary>A turn that never waits, and holds nothing.</summary>
+        public static Turn Unlimited { get; } = new(turns: null, CancellationToken.None);
 
         /// <summary>Waits for the turn, first come first served.</summary>
         /// <param name="ledger">The ledger that is read.</param>
         /// <param name="scanner">The caller, if the read needs one of the <see cref="ScanTurns"/> too; otherwise null.</param>
         public async Task TakeAsync(LedgerName ledger, string? scanner = null)
         {
+            if (turns is null)
+            {
+                return;
+            }
+
             End();
             if (scanner is not null)
             {
@@ -85,7 +93,7 @@ internal sealed class AnswerTurns(GatewayOptions options, TimeProvider time)
         /// <summary>Waits for the further memory to show a block of this size as JSON. The request has its turn.</summary>
         public async Task ExtendForBlockAsync(int bytes)
         {
-            if (bytes > SmallBlock)
+            if (turns is not null && bytes > SmallBlock)
             {
                 await turns._largeBlocks.WaitAsync(aborted);
                 _largeBlock = new Lease(turns._time, () => turns._largeBlocks.Release());

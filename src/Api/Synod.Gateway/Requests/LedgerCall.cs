@@ -3,7 +3,7 @@ using Synod.Client;
 namespace Synod.Gateway;
 
 /// <summary>
-/// The operations that the endpoints and the embedded client share. They take parsed values, check no rights, and throw a
+/// The operations of the endpoints, some of which the embedded client calls directly. They take parsed values, check no rights, and throw a
 /// <see cref="ProblemException"/> for a refusal.
 /// </summary>
 internal abstract partial class LedgerCall

@@ -12,6 +12,8 @@ internal sealed class ProblemAnswer(Problem problem, int? status = null) : IResu
     private const string MediaType = "application/problem+json";
     private const string Bearer = "Bearer";
 
+    public Problem Problem => problem;
+
     public Task ExecuteAsync(HttpContext httpContext)
     {
         GatewayTelemetry.CountProblem(problem.Type.Name);

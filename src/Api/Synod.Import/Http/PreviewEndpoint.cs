@@ -128,7 +128,7 @@ public static class PreviewEndpoint
     }
 
     // It checks no rights: the route's right to write includes the right to read the whole ledger.
-    private static EmbeddedClient ClientOf(GatewayCall call) => new(
+    private static SynodClient ClientOf(GatewayCall call) => EmbeddedClient.Create(
         new OpenLedgers(call.Http.RequestServices.GetRequiredService<ILedgerService>()),
         new SynodClientOptions { Retry = new() { MaxAttempts = 1 } }, call.Options);
 
