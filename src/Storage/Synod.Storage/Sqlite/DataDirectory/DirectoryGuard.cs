@@ -70,7 +70,7 @@ internal sealed class DirectoryGuard
             StoreDirectoryException.ThrowIf(IsNew ? FindCreationRefusal(origin) : FindOlderState());
             return open();
         }
-        catch (StoreDirectoryException copy) when (copy.Message == CopyCheck.Explain(_files))
+        catch (StoreDirectoryException copy) when (copy.IsCopy)
         {
             throw new StoreDirectoryException($"{copy.Message} {AcceptAdvice}", copy);
         }

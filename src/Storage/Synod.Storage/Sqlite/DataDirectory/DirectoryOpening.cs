@@ -24,7 +24,11 @@ internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
         {
             CopyCheck.RequireOwnVotes(files, acceptors.Plan);
             OpenAcceptors(acceptors);
-            StoreDirectoryException.ThrowIf(RefusesCopy && CopyCheck.IsCopy(files) ? CopyCheck.Explain(files) : null);
+            if (RefusesCopy && CopyCheck.IsCopy(files))
+            {
+                throw new StoreDirectoryException(CopyCheck.Explain(files)) { IsCopy = true };
+            }
+
             CopyCheck.Record(files, files.OwnVotes);
             _warnings.AddRange(new[] { NetworkShare.Warning(files.Root) }.OfType<string>());
             signer = OpenSigner();

@@ -243,6 +243,9 @@ public sealed record SqliteAcceptor(int Number, string Path, SqliteSlotStore? St
 /// </summary>
 public sealed class StoreDirectoryException(string message, Exception? inner = null) : Exception(message, inner)
 {
+    /// <summary>True if the directory is refused only because it is a copy, which a promotion would make usable.</summary>
+    internal bool IsCopy { get; init; }
+
     internal static void ThrowIf(string? fault)
     {
         if (fault is not null)
