@@ -36,7 +36,4 @@ internal interface IDirectCalls
     Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken);
 
     Task<TransactionDetails> ReadTransactionAsync(LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken);
-
-    /// <remarks>For a shard that does not exist, it reports a missing block. The route reports the missing shard.</remarks>
-    Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken);
 }

@@ -117,11 +117,6 @@ public sealed partial class SynodClient
     public async Task<byte[]> ReadBlockAsync(
         LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken = default)
     {
-        if (_direct is not null)
-        {
-            return await _direct.ReadBlockAsync(ledger, shard, height, cancellationToken).ConfigureAwait(false);
-        }
-
         var request = ApiRequest.Get(ApiPath.Block(ledger, shard, height), "application/octet-stream");
         return (await _sender.SendAsync(request, cancellationToken)).Body;
     }

@@ -15,7 +15,7 @@ public sealed class ThreeWaysTests : ThreeWays
     // Grains never differ from HTTP. The embedded client does in these, and in the words of problems.
     private static readonly string[] EmbeddedDifferences =
     [
-        "ChangeAccountAsync: 422 account-not-found", "ReadBlockAsync: 404 block-not-found", "SubmitBulkAsync: ok",
+        "ChangeAccountAsync: 422 account-not-found", "SubmitBulkAsync: ok",
         .. ("ReadStatus SubmitBatchJson ReadCaller ReadProvider CreateKey RevokeKey ReadAuthor EraseAuthorName "
             + "FindKeys ReadKeyLog UpgradeKeys ImportKeys "
             + "JoinConsortium JoinChangedConsortium ChangeMembers CancelMemberChange ReadMembers")

@@ -49,11 +49,6 @@ internal sealed partial class EmbeddedClient(
             cancellationToken);
     }
 
-    public Task<byte[]> ReadBlockAsync(LedgerName ledger, int shard, ulong height, CancellationToken cancellationToken) => AskAsync(
-        async call => (await call.AskAsync(ledger, new FindBlock(shard, height))
-            ?? throw ClientExceptions.Of(NotFoundProblems.Block(ledger, shard, height))).ToArray(),
-        cancellationToken);
-
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancellationToken)
     {
         try
