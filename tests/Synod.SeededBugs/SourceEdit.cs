@@ -3,7 +3,7 @@ namespace Synod.SeededBugs;
 /// <summary>One change of one type. Code is compared token by token, so files, layout and comments do not matter.</summary>
 /// <param name="Place">
 /// The assembly and the type: <c>Synod.Engine.Shard</c>. Where the type has the code twice, also the method:
-/// <c>Synod.Engine.Shard.RunAsync</c>.
+/// <c>Synod.Engine.Shard.RunLoopAsync</c>.
 /// </param>
 /// <param name="Original">The code to replace, which occurs exactly once in that place.</param>
 /// <param name="Replacement">The new code.</param>

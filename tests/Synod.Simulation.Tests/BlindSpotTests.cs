@@ -101,7 +101,7 @@ public class BlindSpotTests
         await Simulated.RunUntilIdleAsync();
         next.Links[0].IsCut = false;
 
-        var block = await next.Shard.AskAsync(new FindBlock(0, 2), default);
+        var block = await next.Shard.RunAsync(new FindBlock(0, 2), default);
 
         Assert.NotEqual(cluster.VoteOf(acceptor: 0, slot: 2), cluster.VoteOf(acceptor: 1, slot: 2));
         Assert.Equal(cluster.VoteOf(acceptor: 1, slot: 2), block?.ToArray());
@@ -113,8 +113,8 @@ public class BlindSpotTests
         var next = await cluster.LeadAsync();
         await next.Shard.SubmitAsync([new AbortTransaction(hold.Id, hold.Attempt)], default, default);
 
-        Assert.Equal(HoldOutcome.Released, Assert.Single(await next.Shard.DecisionsAsync(1, [hold], default)).Outcome);
-        await AssertFencedAsync(old.Shard.DecisionsAsync(1, [hold], default).AsTask());
+        Assert.Equal(HoldOutcome.Released, Assert.Single(await next.Shard.RunAsync(new FindDecisions(1, [hold]), default)).Outcome);
+        await AssertFencedAsync(old.Shard.RunAsync(new FindDecisions(1, [hold]), default).AsTask());
     }
 
     private static async Task AssertFencedAsync(Task read) =>
@@ -133,7 +133,7 @@ public class BlindSpotTests
             Link[] links = [.. _stores.Select((store, i) => new Link(new StoredAcceptor(Key, store)) { IsCut = i == cutOff })];
             var ports = new ShardPorts(links, new MemoryShardIndex(), signer, _entropy, Simulated.Time);
             var shard = new Shard(Key, new ShardIdentity(2, $"test.example/{Key}"), ports, new ShardOptions(), NullLogger.Instance);
-            _ = shard.RunAsync(default);
+            _ = shard.RunLoopAsync(default);
             await shard.Recovered;
             await Simulated.RunUntilIdleAsync();
             return new Leader(shard, links);
@@ -142,7 +142,7 @@ public class BlindSpotTests
 
     private sealed record Leader(Shard Shard, Link[] Links)
     {
-        public Task ConfirmAsync() => Shard.ConfirmAsync(default).AsTask();
+        public Task ConfirmAsync() => Shard.RunAsync(ConfirmLeadership.Instance, default).AsTask();
 
         public async Task<CommandResult> OpenAsync(string name)
         {

@@ -161,7 +161,7 @@ public sealed partial class LeaderStandby(
     {
         try
         {
-            await shard.ConfirmAsync(stop);
+            await shard.RunAsync(ConfirmLeadership.Instance, stop);
         }
         catch (UnavailableException)
         {

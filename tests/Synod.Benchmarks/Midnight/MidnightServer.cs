@@ -103,7 +103,7 @@ internal static class MidnightServer
     private static async Task AddAsync(LocalLedgers ledgers, (LedgerName Ledger, SubmitTransaction First)[] added, CancellationToken stop)
     {
         IShard directory = ledgers.Shards.First();
-        foreach (var result in await directory.SubmitAsync([.. added.Select(one => new CreateLedger(one.Ledger, 1))], stop))
+        foreach (var result in await directory.SubmitAsync([.. added.Select(one => new CreateLedger(one.Ledger, 1))], default, stop))
         {
             Require(result);
         }

@@ -96,7 +96,8 @@ internal sealed class TenantsBench(TenantsPlan plan, TextWriter output, Cancella
         IShard directory = ledgers.Shards.First();
         foreach (var tenants in Enumerable.Range(plan.Ledgers, plan.Listed - plan.Ledgers).Chunk(Thousand))
         {
-            var results = await directory.SubmitAsync([.. tenants.Select(one => new CreateLedger(TenantServer.NameOf(one), 1))], stop);
+            var results = await directory.SubmitAsync(
+                [.. tenants.Select(one => new CreateLedger(TenantServer.NameOf(one), 1))], default, stop);
             if (results.FirstOrDefault(result => result is not CommandResult.Done) is { } refused)
             {
                 throw new BenchmarkException($"A ledger cannot be created: {refused}");

@@ -23,7 +23,7 @@ internal sealed class EventBank : IAsyncDisposable
         var bank = new EventBank();
         bank.Server = await bank._machine.StartWithBankAsync(shards);
         var own = bank.Server.Shards.Where(shard => shard.Key.Ledger == Machine.Bank).OrderBy(shard => shard.Key.Number);
-        bank.Shards = [.. own.Select(shard => new InterceptedShard(shard) { BeforeQuestion = bank.NoteAsync })];
+        bank.Shards = [.. own.Select(shard => new InterceptedShard(shard) { BeforeOperation = bank.NoteAsync })];
         bank.Ledger = new LedgerShards(new LedgerInfo(Machine.Bank, shards, default), bank.Shards, new ShardOptions(), Simulated.Time);
         return bank;
     }

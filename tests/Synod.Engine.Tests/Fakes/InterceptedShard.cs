@@ -3,7 +3,7 @@ using Synod.Ledger;
 
 namespace Synod.Engine.Tests;
 
-/// <summary>A shard whose commands a test can intercept.</summary>
+/// <summary>A shard whose commands and operations a test can intercept.</summary>
 internal sealed class InterceptedShard(IShard inner) : IShard
 {
     /// <summary>Called before a command is handed in. If it throws, the command is lost and its outcome unknown.</summary>
@@ -21,10 +21,10 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>True to return no results for riders, as a remote shard does.</summary>
     public bool IsSilentOnRiders { get; set; }
 
-    /// <summary>While true, <see cref="KnownAmongAsync"/> fails.</summary>
+    /// <summary>While true, <see cref="FindKnownIds"/> fails.</summary>
     public bool IsUnavailable { get; set; }
 
-    /// <summary>Called before a question about holds is asked.</summary>
+    /// <summary>Called before <see cref="FindDecisions"/>.</summary>
     public Func<Task> BeforeDecisions { get; set; } = () => Task.CompletedTask;
 
     /// <summary>Called before the shard confirms its leadership.</summary>
@@ -33,10 +33,10 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>Called before several accounts are read.</summary>
     public Func<Task> BeforeAccounts { get; set; } = () => Task.CompletedTask;
 
-    /// <summary>Called before a question is asked.</summary>
-    public Func<object, Task> BeforeQuestion { get; set; } = _ => Task.CompletedTask;
+    /// <summary>Called before any operation that has no hook of its own.</summary>
+    public Func<object, Task> BeforeOperation { get; set; } = _ => Task.CompletedTask;
 
-    /// <summary>Replaces the answer to a question.</summary>
+    /// <summary>Replaces the result of such an operation.</summary>
     public Func<object?, object?> Altered { get; set; } = answer => answer;
 
     /// <summary>True for an entry that this process has not seen yet.</summary>
@@ -48,15 +48,13 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     /// <summary>How many calls have brought commands, or asked for decisions.</summary>
     public int Calls { get; private set; }
 
-    /// <summary>The number of legs in each question about holds.</summary>
+    /// <summary>The number of legs in each <see cref="FindDecisions"/>.</summary>
     public ConcurrentQueue<int> DecisionRequests { get; } = [];
 
     /// <summary>The number of commands in each call that has handed some in.</summary>
     public ConcurrentQueue<int> Submissions { get; } = [];
 
     public ShardKey Key => inner.Key;
-
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => inner.AcceptClockAsync(cancellationToken);
 
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
@@ -95,69 +93,45 @@ internal sealed class InterceptedShard(IShard inner) : IShard
         return IsSilentOnRiders && validity.IsRider ? [] : results;
     }
 
-    public async ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
-        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken)
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
-        Calls++;
-        DecisionRequests.Enqueue(holds.Count);
-        await BeforeDecisions();
-        return await inner.DecisionsAsync(participant, holds, cancellationToken);
+        switch (operation as ShardOperation)
+        {
+            case FindDecisions decisions:
+                Calls++;
+                DecisionRequests.Enqueue(decisions.Holds.Count);
+                return RunAfterAsync(BeforeDecisions, operation, cancellationToken);
+            case ConfirmLeadership:
+                Confirmations++;
+                return RunAfterAsync(BeforeConfirmation, operation, cancellationToken);
+            case ReadAccountVersions:
+                return RunAfterAsync(BeforeAccounts, operation, cancellationToken);
+            case FindKnownIds when IsUnavailable:
+                throw new UnavailableException(UnavailableReason.Starting, "It has just gone.");
+
+            // A router makes these lookups on the way of nearly every request, so the general hooks leave them alone.
+            case FindKnownIds or FindAssets or FindLastAborts or FindHold or FindShardTransaction or ListSettings or ReadHead or ReachTime:
+                return inner.RunAsync(operation, cancellationToken);
+            default:
+                return InterceptAsync(operation, cancellationToken);
+        }
     }
 
-    public async ValueTask ConfirmAsync(CancellationToken cancellationToken)
+    private async ValueTask<T> RunAfterAsync<T>(Func<Task> before, ShardOperation<T> operation, CancellationToken cancellationToken)
     {
-        Confirmations++;
-        await BeforeConfirmation();
-        await inner.ConfirmAsync(cancellationToken);
+        await before();
+        return await inner.RunAsync(operation, cancellationToken);
     }
 
-    public async ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
+    private async ValueTask<T> InterceptAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
-        await BeforeQuestion(question);
-        if (question is FindEntryReceipt { Position: var position } && Lacks(position))
+        await BeforeOperation(operation);
+        if (operation is FindEntryReceipt { Position: var position } && Lacks(position))
         {
             return default!;
         }
 
-        object? answer = await inner.AskAsync(question, cancellationToken);
+        object? answer = await inner.RunAsync(operation, cancellationToken);
         return (T)Altered(answer is OpenLegs legs ? legs with { Holds = [.. legs.Holds.Where(hold => !Lacks(hold.Position))] } : answer)!;
     }
-
-    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) => inner.HeadAsync(cancellationToken);
-
-    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
-        inner.LedgersAsync(cancellationToken);
-
-    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) => inner.ReachAsync(time, cancellationToken);
-
-    public ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        inner.FindTransactionAsync(id, consistency, cancellationToken);
-
-    public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) => IsUnavailable
-            ? throw new UnavailableException(UnavailableReason.Starting, "It has just gone.")
-            : inner.KnownAmongAsync(ids, height, cancellationToken);
-
-    public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        inner.AssetsAsync(accounts, cancellationToken);
-
-    public async ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken)
-    {
-        await BeforeAccounts();
-        return await inner.ReadAccountsAsync(accounts, cancellationToken);
-    }
-
-    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) => inner.SettingsAsync(cancellationToken);
-
-    public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
-        inner.FindHoldAsync(id, cancellationToken);
-
-    public ValueTask<IReadOnlyList<int>> LastAbortsAsync(
-        IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
-        inner.LastAbortsAsync(ids, cancellationToken);
-
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
-        inner.EraseMetadataAsync(owner, cancellationToken);
 }

@@ -23,7 +23,7 @@ internal sealed class ShardedBank : IAsyncDisposable
         _clock = clock ?? Time;
         Options = options ?? (clock is null ? new ShardOptions { HoldTimeout = TimeSpan.FromSeconds(10) } : Machine.Patient);
         _shards = [.. Enumerable.Range(0, Count).Select(number => NewShard(number, timeZone))];
-        _loops = [.. _shards.Select(s => s.RunAsync(_end.Token))];
+        _loops = [.. _shards.Select(s => s.RunLoopAsync(_end.Token))];
         Shards = [.. _shards.Select(s => new InterceptedShard(s))];
         Ledger = NewLedger();
     }

@@ -36,7 +36,7 @@ public class ClosingTests
         await using var bank = await StartAsync();
         var prove = new ProveClosedBalance(On(0, 0), Timestamp.From(bank.Time.GetUtcNow()), MayState: true);
         await bank.Ledger.CloseBooksAsync(prove.Before, default);
-        bank.Shards[0].BeforeQuestion = question =>
+        bank.Shards[0].BeforeOperation = question =>
             question is FindEntryReceipt ? throw new UnavailableException(UnavailableReason.NoQuorum, "Gone.") : Task.CompletedTask;
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await bank.Ledger.AskAsync(prove, default));
@@ -52,12 +52,12 @@ public class ClosingTests
         var now = Timestamp.From(bank.Time.GetUtcNow());
         bank.Shards[2].Before = _ => Lost;
         Assert.IsType<CommandResult.Failed>(await bank.Ledger.CloseBooksAsync(now, default));
-        Assert.Equal(default, (await bank.Shards[0].HeadAsync(default)).Closing.SettledBefore);
+        Assert.Equal(default, (await bank.Shards[0].RunAsync(ReadHead.Instance, default)).Closing.SettledBefore);
         bank.Shards[2].Before = _ => Task.CompletedTask;
 
         Assert.IsType<CommandResult.Done>(await bank.Ledger.CloseBooksAsync(now, default));
 
-        var heads = await Task.WhenAll(bank.Shards.Select(shard => shard.HeadAsync(default).AsTask()));
+        var heads = await Task.WhenAll(bank.Shards.Select(shard => shard.RunAsync(ReadHead.Instance, default).AsTask()));
         Assert.All(heads, head => Assert.Equal((now, now), (head.Closing.Before, head.Closing.SettledBefore)));
     }
 
@@ -113,10 +113,10 @@ public class ClosingTests
         bank.Index.AfterFind = async () =>
         {
             bank.Index.AfterFind = () => Task.CompletedTask;
-            Assert.IsType<CommandResult.Done>(Assert.Single(await home.SubmitAsync([new VoidPending(order.Id)], default)));
+            Assert.IsType<CommandResult.Done>(Assert.Single(await home.SubmitAsync([new VoidPending(order.Id)], default, default)));
         };
 
-        var decision = Assert.Single(await home.DecisionsAsync(1, holds, default));
+        var decision = Assert.Single(await home.RunAsync(new FindDecisions(1, holds), default));
 
         Assert.Equal((HoldOutcome.Committed, new CapturedPart(part, false)), (decision.Outcome, decision.Part));
     }

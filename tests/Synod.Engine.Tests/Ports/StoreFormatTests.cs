@@ -22,7 +22,7 @@ public class StoreFormatTests
         var shard = server.Shards.Single(one => one.Key == Machine.BankShard);
         foreach (var id in new[] { "first", "second" })
         {
-            Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Sale(id)], default)));
+            Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Sale(id)], default, default)));
         }
 
         Assert.Equal((0, 8), (format.Failures, Assert.Single(format.Raised)));

@@ -96,7 +96,8 @@ public class KnownFollowersTests
         var server = await machine.StartWithBankAsync();
         await server.CreateLedgerAsync(LedgerName.Parse("younger"), 1, default);
         var oldest = server.Shards.Single(shard => shard.Key == BankShard);
-        await oldest.SubmitAsync([new ChangeSetting(Fencing.SettingName, $"{new ShardOrigin("t", ShardKey.Directory)}\n", null)], default);
+        await oldest.SubmitAsync(
+            [new ChangeSetting(Fencing.SettingName, $"{new ShardOrigin("t", ShardKey.Directory)}\n", null)], default, default);
         var fencing = new Fencing(
             "t", new SilentFollowers(), () => server.Shards.Except([oldest]), () => [], _ => Task.FromResult<LedgerService>(server),
             NullLogger.Instance)

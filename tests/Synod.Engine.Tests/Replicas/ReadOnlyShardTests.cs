@@ -169,7 +169,7 @@ public class ReadOnlyShardTests
 
         await machine.CrashAsync();
 
-        await Assert.ThrowsAsync<UnavailableException>(() => shard.HeadAsync(default).AsTask());
+        await Assert.ThrowsAsync<UnavailableException>(() => shard.RunAsync(ReadHead.Instance, default).AsTask());
     }
 
     // The clock stands still, so the shard then stays in its pause between two retries.

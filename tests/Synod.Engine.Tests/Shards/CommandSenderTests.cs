@@ -29,7 +29,7 @@ public class CommandSenderTests
 
         Assert.IsType<CommandResult.Done>(results[0]);
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(results[1]).Why);
-        Assert.True((await bank.Shards[0].HeadAsync(default)).Timestamp >= link.Sent[0].NotAfter);
+        Assert.True((await bank.Shards[0].RunAsync(ReadHead.Instance, default)).Timestamp >= link.Sent[0].NotAfter);
         var late = await bank.Shards[0].SubmitAsync([Pay("fund", null, (On(0, 0), On(0, 1), 1)), Uncovered], link.Sent[0], default);
         Assert.All(late, result => Assert.Equal(UnavailableReason.TooLate, ReasonOf(result)));
     }
@@ -96,7 +96,7 @@ public class CommandSenderTests
         var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], new Validity(1), default)));
 
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(result).Why);
-        Assert.True((await bank.Shards[0].HeadAsync(default)).Timestamp < link.Sent[0].NotAfter);
+        Assert.True((await bank.Shards[0].RunAsync(ReadHead.Instance, default)).Timestamp < link.Sent[0].NotAfter);
         Assert.IsType<CommandResult.Failed>(Assert.Single(await bank.Shards[0].SubmitAsync([Covered], link.Sent[0], default)));
     }
 
@@ -131,7 +131,7 @@ public class CommandSenderTests
         var link = new Link(bank, loses: 0);
         await link.Sender.SubmitAsync([Uncovered], default, default);
         bank.Time.Ahead = TimeSpan.FromHours(3);
-        await bank.Shards[0].AcceptClockAsync(default);
+        await bank.Shards[0].RunAsync(AcceptClock.Instance, default);
         bank.Time.Ahead = TimeSpan.Zero;
 
         var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], default, default)));
@@ -167,7 +167,7 @@ public class CommandSenderTests
 
         await PassAsync(bank, link.Sender.SubmitAsync([Uncovered], default, default));
 
-        Assert.True((await bank.Shards[0].HeadAsync(default)).Timestamp >= link.Sent[1].NotAfter);
+        Assert.True((await bank.Shards[0].RunAsync(ReadHead.Instance, default)).Timestamp >= link.Sent[1].NotAfter);
         var late = await bank.Shards[0].SubmitAsync([Covered], link.Sent[0], default);
         Assert.Equal(UnavailableReason.TooLate, ReasonOf(Assert.Single(late)));
     }
@@ -187,7 +187,7 @@ public class CommandSenderTests
         var task = running.AsTask();
         while (!task.IsCompleted)
         {
-            await bank.Shards[0].ConfirmAsync(default);
+            await bank.Shards[0].RunAsync(ConfirmLeadership.Instance, default);
             bank.Time.Advance(TimeSpan.FromMilliseconds(1));
         }
 

@@ -234,7 +234,8 @@ public class ErasureTests
 
         var again = new ChangeSetting(
             MetadataErased.SettingName, record.Value, standby.Chain.State.Settings[MetadataErased.SettingName].Position);
-        Assert.IsType<CommandResult.Done>((await server.Shards.Single(shard => shard.Key == BankShard).SubmitAsync([again], default))[0]);
+        Assert.IsType<CommandResult.Done>(
+            (await server.Shards.Single(shard => shard.Key == BankShard).SubmitAsync([again], default, default))[0]);
         await standby.CatchUpAsync(default);
 
         Assert.False(await HasTermAsync(index, "note", "flowers"));

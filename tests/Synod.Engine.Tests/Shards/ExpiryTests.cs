@@ -98,7 +98,7 @@ public class ExpiryTests
         bank.Time.Advance(TimeSpan.FromMinutes(2));
 
         var hold = Assert.Single(await bank.HoldsAsync());
-        var decision = Assert.Single(await bank.Shards[0].DecisionsAsync(1, [hold], default));
+        var decision = Assert.Single(await bank.Shards[0].RunAsync(new FindDecisions(1, [hold]), default));
 
         Assert.Equal(HoldOutcome.Released, decision.Outcome);
     }

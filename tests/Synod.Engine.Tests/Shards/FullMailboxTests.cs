@@ -72,17 +72,17 @@ public class FullMailboxTests
         var server = await machine.StartAsync();
         await server.CreateLedgerAsync(Bank, 2, default);
         var shard = await IdleShardAsync(server);
-        var (disk, _) = await HangAsync(machine, () => shard.SubmitAsync([Abort("first")], default).AsTask());
+        var (disk, _) = await HangAsync(machine, () => shard.SubmitAsync([Abort("first")], default, default).AsTask());
         using var coordinator = new CancellationTokenSource();
 
-        AssertOverloaded((await shard.SubmitAsync([Pay("payment", "world", "a", 1)], default))[0]);
-        var step = shard.SubmitAsync([Abort("second")], coordinator.Token).AsTask();
+        AssertOverloaded((await shard.SubmitAsync([Pay("payment", "world", "a", 1)], default, default))[0]);
+        var step = shard.SubmitAsync([Abort("second")], default, coordinator.Token).AsTask();
         Cancel(coordinator);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => step);
         disk.SetResult();
 
         await IdleShardAsync(server);
-        Assert.Equal([1], await shard.LastAbortsAsync([TransactionId.Parse("second")], default));
+        Assert.Equal([1], await shard.RunAsync(new FindLastAborts([TransactionId.Parse("second")]), default));
 
         static AbortTransaction Abort(string id) => new(TransactionId.Parse(id), Attempt: 1);
     }

@@ -1,6 +1,7 @@
 using System.Numerics;
 using Orleans.TestingHost;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Runtime;
@@ -122,13 +123,13 @@ public class CrossShardTests(SharedClusters clusters)
             ],
             default,
             default);
-        Assert.IsType<CommandResult.Done>(prepared.Value[0]);
+        Assert.IsType<CommandResult.Done>(prepared[0]);
 
         // The test does not read the account yet, since a read would settle the hold too.
-        await Eventually.TrueAsync(async () => await participant.FindHoldAsync(payment.Id, default) is null);
+        await Eventually.TrueAsync(async () => await participant.RunAsync(new FindHold(payment.Id), default) is null);
 
         var home = cluster.Client.GetGrain<IShardGrain>($"{Bank}/1");
-        Assert.Equal([1], await home.LastAbortsAsync([payment.Id], default));
+        Assert.Equal([1], await home.RunAsync(new FindLastAborts([payment.Id]), default));
         Assert.Equal([0, 0, 0, 0, 0], await BalancesAsync(cluster));
     }
 

@@ -2,6 +2,7 @@ using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 
@@ -20,11 +21,11 @@ public class DeposedLeaderTests
     {
         await using var disks = await ClusterStore.OpenAsync(store);
         await using var deposed = await LedgerCluster.StartAsync(disks, silos: 1);
-        await deposed.Client.GetGrain<IShardGrain>(ShardKey.Directory.ToString()).ConfirmAsync(default);
+        await deposed.Client.GetGrain<IShardGrain>(ShardKey.Directory.ToString()).RunAsync(ConfirmLeadership.Instance, default);
         await using var newer = await LedgerCluster.StartAsync(disks, silos: 1);
         await newer.OpenBankAsync();
 
-        var head = await deposed.Client.GetGrain<IShardGrain>($"{LedgerCluster.Bank}/0").HeadAsync(default);
+        var head = await deposed.Client.GetGrain<IShardGrain>($"{LedgerCluster.Bank}/0").RunAsync(ReadHead.Instance, default);
 
         Assert.Equal(5, head.Accounts);
     }
@@ -44,10 +45,10 @@ public class DeposedLeaderTests
         var shard = new GrainShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions(), NullLogger.Instance);
 
         ((Switch)grains).To = newer.Client;
-        await shard.ConfirmAsync(default);
+        await shard.RunAsync(ConfirmLeadership.Instance, default);
         ((Switch)grains).To = deposed.Client;
 
-        Assert.NotNull(await shard.FindTransactionAsync(TransactionId.Parse("t"), ReadConsistency.Local, default));
+        Assert.NotNull(await shard.RunAsync(new FindShardTransaction(TransactionId.Parse("t"), ReadConsistency.Local), default));
     }
 
     /// <summary>Passes every call to the cluster that the test names.</summary>

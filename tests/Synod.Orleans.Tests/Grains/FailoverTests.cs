@@ -69,7 +69,8 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             await PayAsync(silo, $"t-{silo.Name}");
         }
 
-        var refused = await Assert.ThrowsAsync<UnavailableException>(() => ShardSeenFrom(demoted).ConfirmAsync(default).AsTask());
+        var refused = await Assert.ThrowsAsync<UnavailableException>(
+            () => ShardSeenFrom(demoted).RunAsync(ConfirmLeadership.Instance, default).AsTask());
         Assert.Equal(UnavailableReason.NoQuorum, refused.Reason);
         var warning = $"{demoted.SiloAddress.Endpoint} is demoted";
         Assert.Contains(Get<ILedgerService>(_third).Warnings, text => text.StartsWith(warning, StringComparison.Ordinal));
@@ -165,10 +166,10 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         var polled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _links.Lose((method, _, _) =>
         {
-            _ = method == nameof(IShardGrain.AskAsync) && polled.TrySetResult();
+            _ = method == nameof(ReadBlocks) && polled.TrySetResult();
             return false;
         });
-        var from = (await ShardSeenFrom(_third).HeadAsync(default)).Seen.Height + 1;
+        var from = (await ShardSeenFrom(_third).RunAsync(ReadHead.Instance, default)).Seen.Height + 1;
         var poll = Get<ILedgerService>(_third).AskAsync(LedgerCluster.Bank, new ReadBlocks(0, from, TimeSpan.FromMinutes(1)), default);
         await polled.Task;
 

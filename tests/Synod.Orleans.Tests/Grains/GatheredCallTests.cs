@@ -56,7 +56,7 @@ public class GatheredCallTests(SharedClusters clusters)
             ActivityStarted = span => traces.Add(span.TraceId),
         };
         ActivitySource.AddActivityListener(listener);
-        var (calls, callers) = (new List<ShardCall>(), new List<ActivityTraceId>());
+        var (calls, callers) = (new List<IShardCall>(), new List<ActivityTraceId>());
         foreach (var id in new[] { "one", "other" })
         {
             using var caller = new Activity(id).Start();
@@ -113,6 +113,6 @@ public class GatheredCallTests(SharedClusters clusters)
 
     private static IReadOnlyList<CommandResult> ResultsOf(CallOutcome outcome) => outcome.As<Submitted>().Results;
 
-    private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, ShardCall[] calls) =>
+    private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, IShardCall[] calls) =>
         (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls)).Value;
 }

@@ -84,7 +84,7 @@ public class LedgerGrainTests(SharedClusters clusters)
         var batch = BulkTransactions.ToBatch(
             [LedgerCluster.Pay("t-1", "world", "a", 50), LedgerCluster.Pay("t-2", "world", "a", 50)]);
         var results = await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").SubmitAsync(batch, default, default);
-        Assert.IsType<CommandResult.Done>(results.Value[1]);
+        Assert.IsType<CommandResult.Done>(results[1]);
         Assert.IsType<CommandResult.Done>((await cluster.Ledger.SubmitAsync(batch, default))[0]);
     }
 

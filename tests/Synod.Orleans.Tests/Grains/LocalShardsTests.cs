@@ -24,7 +24,7 @@ public class LocalShardsTests
         await closing;
         Assert.Same(scheduler, Assert.Single(await running).Answer);
 
-        async Task<CallOutcome[]> AnswerAsync(ShardCall[] calls)
+        async Task<CallOutcome[]> AnswerAsync(IShardCall[] calls)
         {
             await release.Task;
             return [new CallOutcome(TaskScheduler.Current, null)];

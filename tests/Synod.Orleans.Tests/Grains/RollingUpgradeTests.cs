@@ -1,16 +1,22 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Orleans.Metadata;
 using Orleans.TestingHost;
 using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Orleans.Tests;
 using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 
-/// <summary>A cluster of this build meets silos of the next release, which has the same protocol and reads one more store format.</summary>
+/// <summary>
+/// A cluster of this build meets silos of the next release. It has the same protocol, reads one more store format, and has
+/// <see cref="NextRequests">one more operation and some more fields</see>.
+/// </summary>
 [Trait("Tier", "Thorough")]
 public sealed class RollingUpgradeTests : IAsyncLifetime
 {
@@ -23,7 +29,11 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     public RollingUpgradeTests()
     {
         var builder = SharedFormat.NewCluster();
-        builder.ConfigureSilo((_, silo) => silo.AddSynodLedger().Services.AddSingleton<IGrainPropertiesProvider>(_release));
+        builder.ConfigureSilo((_, silo) =>
+        {
+            silo.AddSynodLedger().Services.AddSingleton<IGrainPropertiesProvider>(_release);
+            NextRequests.AddTo(silo.Services, _release.IsStarting);
+        });
         _cluster = builder.Build();
     }
 
@@ -73,6 +83,63 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         var refusal = await Assert.ThrowsAsync<UpgradeIncompleteException>(() => gate.CheckAsync(NextFormat, default).AsTask());
         Assert.Equal([NameOf(late)], refusal.Processes);
     }
+
+    [Fact]
+    public async Task An_old_leader_refuses_only_the_calls_that_it_does_not_know_and_their_retries_succeed_at_a_new_one()
+    {
+        var old = _cluster.Silos[0];
+        InProcessSiloHandle[] next = [await StartAsync(isNext: true), await StartAsync(isNext: true)];
+        var key = Enumerable.Range(0, 1_000).Select(number => new ShardKey(LedgerName.Parse($"bank-{number}"), 0))
+            .First(shard => Leads(old, shard));
+        await Bank.OpenAsync(GrainsOf(old).GetGrain<ILedgerGrain>(key.Ledger.Value));
+        var tipped = Bank.Pay("tipped");
+        tipped = tipped with { Transfers = [tipped.Transfers[0] with { Amount = new Amount(105) }] };
+
+        var outcomes = (await GrainsOf(next[0]).GetGrain<IShardGrain>(key.ToString()).CallAllAsync(
+        [
+            SubmitCall.OfCaller([Bank.Pay("before")], default),
+            new OperationCall<string>(new ReadShardName()),
+            new OperationCall<string>(new NextEcho(Times: 2, "a")),
+            SubmitCall.OfCaller([tipped], default),
+            new OperationCall<string>(new NextEcho(Text: "a")),
+            SubmitCall.OfCaller([Bank.Pay("after")], default),
+        ])).Value;
+
+        Assert.All(outcomes[1..4], outcome => Assert.IsType<UnreadableCall>(outcome.Answer));
+        Assert.Equal("a", outcomes[4].As<OperationResult<string>>().Value);
+        Assert.All([outcomes[0], outcomes[5]], outcome => Assert.IsType<CommandResult.Done>(outcome.As<Submitted>().Results.Single()));
+        await AssertRefusedWithoutEffectAsync(ShardSeenFrom(next[0], key), tipped);
+
+        await _cluster.StopSiloAsync(old);
+        await Eventually.TrueAsync(() => next.Count(silo => Leads(silo, key)) == 1);
+        var retrying = ShardSeenFrom(next.Single(silo => !Leads(silo, key)), key);
+
+        Assert.Equal(key.ToString(), await retrying.RunAsync(new ReadShardName(), default));
+        Assert.Equal("aa", await retrying.RunAsync(new NextEcho(Times: 2, "a"), default));
+        Assert.False(Assert.IsType<CommandResult.Done>(Assert.Single(await retrying.SubmitAsync([tipped], default, default))).IsRepeat);
+        Assert.Equal(new Amount(107), (await retrying.RunAsync(new FindAccount(Bank.Till), default))!.Account.Totals.CreditsPosted);
+    }
+
+    // The caller gets "unavailable" and never "outcome unknown", whether its commands share a message or have their own.
+    private static async Task AssertRefusedWithoutEffectAsync(GrainShard shard, SubmitTransaction unknown)
+    {
+        Command[] many = [.. Enumerable.Range(0, CallBatcher.Few).Select(number => Bank.Pay($"beside-{number}")), unknown];
+        var few = await shard.SubmitAsync([unknown], default, default);
+        var results = few.Concat(await shard.SubmitAsync(many, default, default));
+        var operation = await Record.ExceptionAsync(() => shard.RunAsync(new ReadShardName(), default).AsTask());
+
+        Assert.All(
+            results.Select(result => Assert.IsType<CommandResult.Failed>(result).Why).Append(operation),
+            why => Assert.Equal(UnavailableReason.Starting, Assert.IsType<UnavailableException>(why).Reason));
+        Assert.Equal(new Amount(2), (await shard.RunAsync(new FindAccount(Bank.Till), default))!.Account.Totals.CreditsPosted);
+    }
+
+    private static bool Leads(InProcessSiloHandle silo, ShardKey shard) =>
+        silo.SiloAddress.Equals(silo.ServiceProvider.GetRequiredService<ShardLocations>().LeaderOf(shard.ToString()));
+
+    private static GrainShard ShardSeenFrom(InProcessSiloHandle silo, ShardKey shard) => new(
+        GrainsOf(silo), silo.ServiceProvider.GetRequiredService<ShardLocations>(), shard,
+        silo.ServiceProvider.GetRequiredService<ShardOptions>(), NullLogger.Instance);
 
     private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
 

@@ -44,7 +44,7 @@ public class SentTwiceTests
         public Task Invoke(IOutgoingGrainCallContext context)
         {
             if (_deliver is not null || context.InterfaceMethod != typeof(IShardGrain).GetMethod(nameof(IShardGrain.CallAllAsync))
-                || context.Request.GetArgument(0) as ShardCall[] is not [SubmitCall { Commands: [SubmitTransaction submit] }]
+                || context.Request.GetArgument(0) as IShardCall[] is not [SubmitCall { Commands: [SubmitTransaction submit] }]
                 || submit.Id != id)
             {
                 return context.Invoke();

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;
@@ -17,7 +18,7 @@ public class SlowReadTests
         await using var disks = new Disks(1);
         await using var cluster = await StartAsync(
             disks, silos: 1, new ShardOptions { ReadTimeout = TimeSpan.Zero },
-            silo => silo.AddOutgoingGrainCallFilter(call => call.MethodName == nameof(IShardGrain.FindHoldAsync)
+            silo => silo.AddOutgoingGrainCallFilter(call => ShardGrainCalls.NameOf(call) == nameof(FindHold)
                 ? throw new TimeoutException("Response did not arrive on time for IShardGrain.")
                 : call.Invoke()));
         await cluster.OpenBankAsync();
@@ -27,7 +28,8 @@ public class SlowReadTests
             new ShardOptions { SubmitTimeout = TimeSpan.Zero }, NullLogger.Instance);
 
         var ended = await Assert.ThrowsAsync<UnavailableException>(() => cluster.Ledger.ListTransactionsAsync(new(), null, 10, default));
-        var lost = await Assert.ThrowsAsync<UnavailableException>(() => shard.FindHoldAsync(TransactionId.Parse("t"), default).AsTask());
+        var lost = await Assert.ThrowsAsync<UnavailableException>(
+            () => shard.RunAsync(new FindHold(TransactionId.Parse("t")), default).AsTask());
 
         Assert.Equal(UnavailableReason.Overloaded, ended.Reason);
         Assert.Equal((UnavailableReason.Overloaded, "Shard bank/0 did not answer in time."), (lost.Reason, lost.Message));

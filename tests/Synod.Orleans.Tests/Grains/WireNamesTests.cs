@@ -1,34 +1,49 @@
+using System.Globalization;
 using System.Reflection;
 using Synod.Engine.Shards;
 
 namespace Synod.Grains.Tests;
 
 /// <summary>
-/// Some C# names are the protocol between silos: a query travels under its record's name, and a type without an alias under its full name
-/// and assembly. <c>wire-names.txt</c> pins them. With UPDATE_WIRE_NAMES=1 new lines are added to it, and none is removed.
+/// <c>wire-names.txt</c> pins the protocol between silos: aliases, the numbers of fields, and the full names of types without an alias.
+/// With UPDATE_WIRE_NAMES=1 new lines are added to it, and none is removed.
 /// </summary>
 public class WireNamesTests
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const string Request = "request ";
 
     private static readonly string Golden = Checkout.PathOf("tests/Synod.Orleans.Tests/golden/wire-names.txt");
 
     private static readonly string[] Current =
     [
-        .. new[] { typeof(ShardQuery), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
+        .. new[] { typeof(ShardOperation), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
-            .SelectMany(type => Query(type).Concat(Conversions(type)).Concat(Aliased(type)).Concat(GrainType(type))),
+            .SelectMany(type => Conversions(type).Concat(Aliased(type)).Concat(GrainType(type))),
+        .. new OperationCatalog().All.SelectMany(Operation),
+        .. RequestTypes.FindAll().SelectMany(FieldsAlwaysSent),
         .. Reasons(),
     ];
 
     [Fact]
     public void No_name_on_the_wire_has_changed()
     {
-        var gone = File.ReadLines(Golden).Except(Current).ToArray();
+        var gone = File.ReadLines(Golden).Except(Current).Where(line => !line.StartsWith(Request, StringComparison.Ordinal)).ToArray();
 
         Assert.True(
             gone.Length == 0,
             $"Silos of the last release send these names. Restore them, or raise SiloProtocol.Version:\n{string.Join('\n', gone)}");
+    }
+
+    [Fact]
+    public void A_new_field_of_a_request_is_not_sent_at_its_default()
+    {
+        var grown = File.ReadLines(Golden).Except(Current).Where(line => line.StartsWith(Request, StringComparison.Ordinal)).ToArray();
+
+        Assert.True(
+            grown.Length == 0,
+            "An older silo would refuse every call with these types, even if the new field is unused. Give each surrogate "
+            + $"[OmitDefaultMemberValues]:\n{string.Join('\n', grown)}");
     }
 
     [Fact]
@@ -53,23 +68,26 @@ public class WireNamesTests
         let reason = (string)constant.GetRawConstantValue()!
         select $"demotion \"{reason}\" is {new Demotion("", reason).Cause}";
 
-    // A line for each parameter, since one with a default may be appended.
-    private static IEnumerable<string> Query(Type type)
+    // A default is part of the protocol, since an argument that has it is not sent.
+    private static IEnumerable<string> Operation(OperationCodec operation) => operation.Fields
+        .Select(field => $"operation {operation.Name} #{field.Number} {field.Name}: {NameOf(field.WireType)}{DefaultOf(field)}")
+        .Prepend($"operation {operation.Name} -> {NameOf(operation.Result)}");
+
+    private static string DefaultOf(OperationField field) => field.Default switch
     {
-        if (!type.IsSubclassOf(typeof(ShardQuery)) || type.IsAbstract)
-        {
-            return [];
-        }
+        string text => $" = \"{text}\"",
+        Enum value => $" = {value:D}",
+        IConvertible number => $" = {number.ToString(CultureInfo.InvariantCulture)}",
+        _ => "",
+    };
 
-        var question = type;
-        while (!question.IsGenericType || question.GetGenericTypeDefinition() != typeof(ShardQuery<>))
-        {
-            question = question.BaseType!;
-        }
-
-        return type.GetConstructors().Single().GetParameters()
-            .Select(value => $"query {type.Name} #{value.Position} {value.Name}: {NameOf(value.ParameterType)}")
-            .Prepend($"query {type.Name} -> {NameOf(question.GenericTypeArguments[0])}");
+    // A surrogate that omits its defaults may grow, so it keeps whatever line it has.
+    private static IEnumerable<string> FieldsAlwaysSent(Type type)
+    {
+        var start = $"{Request}{AliasOf(type)} always sends ";
+        return type.IsDefined(typeof(OmitDefaultMemberValuesAttribute))
+            ? File.ReadLines(Golden).Where(line => line.StartsWith(start, StringComparison.Ordinal))
+            : [$"{start}{type.GetConstructors().Single().GetParameters().Length} fields"];
     }
 
     private static IEnumerable<string> Conversions(Type type) =>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using Synod.Engine.Shards;
 using Synod.Grains;
+using Synod.Grains.Tests;
 using Synod.Ledger;
 
 namespace Synod.Orleans.Tests;
@@ -16,7 +17,7 @@ internal sealed partial class Costs
 
     // Fencing, the reports behind a health check, the API keys and the plan of the acceptors. The last two are rows or replicated values.
     private static readonly string[] SystemKinds =
-        ["call IShardGrain.SettingsAsync", "call ISiloGrain.ReportAsync", "read SynodStore", "read votes synod/"];
+        ["call IShardGrain.ListSettings", "call ISiloGrain.ReportAsync", "read SynodStore", "read votes synod/"];
 
     private readonly ConcurrentDictionary<string, int> _counts = [];
     private readonly ConcurrentDictionary<string, int> _storeRequests = [];
@@ -57,7 +58,7 @@ internal sealed partial class Costs
         }
         else if (call.InterfaceMethod.DeclaringType is { Namespace: "Synod.Grains" } type && type != typeof(ILedgerGrain))
         {
-            Add($"call {type.Name}.{call.InterfaceMethod.Name}{(call.TargetId.Key.ToString() == Directory ? " directory" : "")}", 1);
+            Add($"call {type.Name}.{ShardGrainCalls.NameOf(call)}{(call.TargetId.Key.ToString() == Directory ? " directory" : "")}", 1);
         }
     }
 

@@ -11,7 +11,6 @@ internal static class CrossShardBugs
     private const string Across = "Synod.Engine.CrossShardLedger";
     private const string LedgerShards = "Synod.Engine.LedgerShards";
     private const string Past = "Synod.Engine.ReadPast";
-    private const string Shard = "Synod.Engine.ShardIncarnation";
     private const string Decisions = "Synod.Engine.DecisionReader";
     private const string CommandDecider = "Synod.Ledger.CommandDecider";
     private const string Legs = "Synod.Ledger.Legs";
@@ -207,7 +206,7 @@ internal static class CrossShardBugs
             MaxSeeds = 1_000,
             IsBlindSpot = true,
             Harm = "A home says what it has decided without making sure that it still leads.",
-            Edits = [new(Shard + ".DecisionsAsync", "await ConfirmAsync(cancellationToken);", "await Task.CompletedTask;")],
+            Edits = [new("Synod.Engine.FindDecisions", "await shard.ConfirmAsync(cancellationToken);", "await Task.CompletedTask;")],
         },
         new()
         {

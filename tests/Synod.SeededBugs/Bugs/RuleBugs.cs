@@ -132,7 +132,7 @@ internal static class RuleBugs
                 new(
                     Proof,
                     "StateAsync(shard, totals, cancellationToken)",
-                    "StateAsync(shard, (await shard.AskAsync(new FindAccount(Id, new AsOf(null, Before)), default))"
+                    "StateAsync(shard, (await shard.RunAsync(new FindAccount(Id, new AsOf(null, Before)), default))"
                     + "?.Account.Totals ?? default, cancellationToken)"),
             ],
         },

@@ -116,7 +116,7 @@ public sealed class BlobCheckpointTests : IDisposable
         await _shard.SubmitAsync(
             [.. Enumerable.Range(0, reservations).Select(
                 number => new SubmitTransaction(TransactionId.Parse($"r{number}"), transfers) { Pending = new PendingTerms(null) })],
-            default);
+            default, default);
         _shard.Drain();
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1));
         await StartAsync();
@@ -138,14 +138,14 @@ public sealed class BlobCheckpointTests : IDisposable
         IAcceptor[] acceptors = [new StoredAcceptor(Key, _votes)];
         var ports = new ShardPorts(acceptors, _index, _first, new SimEntropy(new SimRandom(++_starts)), Simulated.Time);
         _shard = new Shard(Key, new ShardIdentity(1, Origin), ports, new ShardOptions(), NullLogger.Instance);
-        _ = _shard.RunAsync(CancellationToken.None);
+        _ = _shard.RunLoopAsync(CancellationToken.None);
         await _shard.Recovered;
     }
 
     private async Task OpenBankAsync()
     {
         await StartAsync();
-        await _shard.SubmitAsync([Open("a"), Open("b")], default);
+        await _shard.SubmitAsync([Open("a"), Open("b")], default, default);
         await Simulated.RunUntilIdleAsync();
     }
 
@@ -155,7 +155,7 @@ public sealed class BlobCheckpointTests : IDisposable
         {
             var transfer = new Transfer(AccountId.Parse("a"), AccountId.Parse("b"), new Amount(1));
             var payment = new SubmitTransaction(TransactionId.Parse($"t{height}"), [transfer], null, Metadata.None, default);
-            var result = Assert.Single(await _shard.SubmitAsync([payment], default));
+            var result = Assert.Single(await _shard.SubmitAsync([payment], default, default));
             Assert.Equal((ulong)height, Assert.IsType<CommandResult.Done>(result).Place.Height);
         }
 
@@ -167,7 +167,7 @@ public sealed class BlobCheckpointTests : IDisposable
 
     private async Task<int> ProvedAtAsync(int payment, TestSigner signer)
     {
-        var receipt = await _shard.AskAsync(new FindReceipt(TransactionId.Parse($"t{payment}")), default);
+        var receipt = await _shard.RunAsync(new FindReceipt(TransactionId.Parse($"t{payment}")), default);
         return (int)LedgerReceipt.Verify(receipt!, [VerifierKey.For(Origin, signer.PublicKey)]).Subject.Proof.Checkpoint.Height;
     }
 }

@@ -61,7 +61,7 @@ public sealed class BlobShardTests : IDisposable
         var server = await StartColdAsync();
         _blobs.HangsWhileAway = hangs;
 
-        var batch = server.Shard.SubmitAsync([Pay(9_001), Pay(1), Pay(9_002)], default).AsTask();
+        var batch = server.Shard.SubmitAsync([Pay(9_001), Pay(1), Pay(9_002)], default, default).AsTask();
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(1.5));
         Assert.Equal(TimeSpan.Zero, server.Shard.TurnTime);
 
@@ -82,13 +82,13 @@ public sealed class BlobShardTests : IDisposable
     public async Task An_atomic_batch_that_needs_a_blob_during_an_outage_has_no_effect()
     {
         var server = await StartColdAsync();
-        var height = (await server.Shard.HeadAsync(default)).Seen.Height;
+        var height = (await server.Shard.RunAsync(ReadHead.Instance, default)).Seen.Height;
         _blobs.HangsWhileAway = false;
 
         var results = await server.Shard.SubmitAsync([Pay(9_001), Pay(1)], new Validity { IsAtomic = true }, default);
 
         Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
-        Assert.Equal(height, (await server.Shard.HeadAsync(default)).Seen.Height);
+        Assert.Equal(height, (await server.Shard.RunAsync(ReadHead.Instance, default)).Seen.Height);
     }
 
     [SimulatedFact]
@@ -104,12 +104,12 @@ public sealed class BlobShardTests : IDisposable
         _blobs.HangsWhileAway = true;
 
         var shard = new Shard(Key, Identity, ports, new ShardOptions(), NullLogger.Instance, standby);
-        _ = shard.RunAsync(CancellationToken.None);
+        _ = shard.RunLoopAsync(CancellationToken.None);
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(10));
 
         Assert.Null(shard.Unavailable);
-        Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Pay(9_001)], default)));
-        Assert.IsType<CommandResult.Failed>(Assert.Single(await shard.SubmitAsync([Pay(100)], default)));
+        Assert.IsType<CommandResult.Done>(Assert.Single(await shard.SubmitAsync([Pay(9_001)], default, default)));
+        Assert.IsType<CommandResult.Failed>(Assert.Single(await shard.SubmitAsync([Pay(100)], default, default)));
     }
 
     [SimulatedFact]
@@ -323,7 +323,7 @@ public sealed class BlobShardTests : IDisposable
         Assert.NotEmpty(Contents.With(term));
         Assert.All([disk, server.Disk], cache => Assert.Contains(cache.Pages.Values, page => Contents.Has(page, term)));
 
-        await server.Shard.EraseMetadataAsync(new MetadataOwner(Pay(7).Id), default);
+        await server.Shard.RunAsync(new EraseMetadata(new MetadataOwner(Pay(7).Id)), default);
         Assert.Empty(Contents.With(term));
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(62));
         Assert.All([disk, server.Disk], cache => Assert.DoesNotContain(cache.Pages.Values, page => Contents.Has(page, term)));
@@ -342,7 +342,7 @@ public sealed class BlobShardTests : IDisposable
         var places = await server.Index.FindTransactionsAsync(Key, [Pay(6).Id, Pay(7).Id], default);
         _blobs.HangsWhileAway = false;
         await Assert.ThrowsAsync<OutcomeUnknownException>(
-            () => server.Shard.EraseMetadataAsync(new MetadataOwner(Pay(7).Id), default).AsTask());
+            () => server.Shard.RunAsync(new EraseMetadata(new MetadataOwner(Pay(7).Id)), default).AsTask());
         _blobs.HangsWhileAway = null;
 
         await RebuildAsync(force: false);
@@ -369,12 +369,12 @@ public sealed class BlobShardTests : IDisposable
                 _blobs.HangsWhileAway = false;
             }
         };
-        await Assert.ThrowsAsync<OutcomeUnknownException>(() => server.Shard.EraseMetadataAsync(owner, default).AsTask());
+        await Assert.ThrowsAsync<OutcomeUnknownException>(() => server.Shard.RunAsync(new EraseMetadata(owner), default).AsTask());
         Assert.NotEmpty(Contents.With(term));
         _blobs.HangsWhileAway = null;
         await Simulated.AdvanceAsync(TimeSpan.FromSeconds(3));
 
-        await server.Shard.EraseMetadataAsync(owner, default);
+        await server.Shard.RunAsync(new EraseMetadata(owner), default);
 
         Assert.Empty(Contents.With(term));
     }
@@ -388,9 +388,9 @@ public sealed class BlobShardTests : IDisposable
         await first.SubmitAsync(payment);
         await first.StopAsync();
         var local = new Shard(Key, Identity, PortsOf(new MemoryShardIndex()), new ShardOptions(), NullLogger.Instance);
-        var loop = local.RunAsync(CancellationToken.None);
+        var loop = local.RunLoopAsync(CancellationToken.None);
         await local.Recovered;
-        await local.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
+        await local.RunAsync(new EraseMetadata(new MetadataOwner(payment.Id)), default);
         local.Drain();
         await loop;
         var server = await StartAsync();
@@ -398,8 +398,8 @@ public sealed class BlobShardTests : IDisposable
         TermFact[] term = [new(SearchTerm.Of(payment.Metadata.Pairs[0]), entry)];
         Assert.NotEmpty(Contents.With(term));
 
-        await server.Shard.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
-        await server.Shard.EraseMetadataAsync(new MetadataOwner(payment.Id), default);
+        await server.Shard.RunAsync(new EraseMetadata(new MetadataOwner(payment.Id)), default);
+        await server.Shard.RunAsync(new EraseMetadata(new MetadataOwner(payment.Id)), default);
 
         Assert.Empty(Contents.With(term));
         Assert.Equal(1, Contents.Manifest!.Erasures);
@@ -415,9 +415,9 @@ public sealed class BlobShardTests : IDisposable
         _blobs.HangsWhileAway = false;
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(
-            () => server.Shard.EraseMetadataAsync(new MetadataOwner(Pay(7).Id), default).AsTask());
+            () => server.Shard.RunAsync(new EraseMetadata(new MetadataOwner(Pay(7).Id)), default).AsTask());
 
-        var view = await server.Shard.FindTransactionAsync(Pay(7).Id, ReadConsistency.Local, default);
+        var view = await server.Shard.RunAsync(new FindShardTransaction(Pay(7).Id, ReadConsistency.Local), default);
         Assert.Equal(Pay(7).Metadata, view!.Metadata);
     }
 
@@ -480,9 +480,9 @@ public sealed class BlobShardTests : IDisposable
         var disk = new MemoryPages();
         var index = _blobs.Open(disk);
         var shard = new Shard(Key, Identity, PortsOf(index), new ShardOptions(), NullLogger.Instance);
-        var server = new Server(shard, index, disk, shard.RunAsync(CancellationToken.None));
+        var server = new Server(shard, index, disk, shard.RunLoopAsync(CancellationToken.None));
         await shard.Recovered;
-        await shard.SubmitAsync(payments == 0 ? [] : [Open("a"), Open("b")], default);
+        await shard.SubmitAsync(payments == 0 ? [] : [Open("a"), Open("b")], default, default);
         await PayAsync(server, payments);
         return server;
     }
@@ -505,7 +505,8 @@ public sealed class BlobShardTests : IDisposable
 
     private sealed record Server(Shard Shard, BlobShardIndex Index, MemoryPages Disk, Task Loop)
     {
-        public async Task<CommandResult> SubmitAsync(Command command) => Assert.Single(await Shard.SubmitAsync([command], default));
+        public async Task<CommandResult> SubmitAsync(Command command) =>
+            Assert.Single(await Shard.SubmitAsync([command], default, default));
 
         public async Task StopAsync()
         {

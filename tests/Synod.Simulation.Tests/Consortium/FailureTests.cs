@@ -41,7 +41,7 @@ public class FailureTests
         var result = (await all[3].Ledgers.SubmitAsync(Name, [pay], default))[0];
 
         Assert.IsType<CommandResult.Failed>(result);
-        await Assert.ThrowsAsync<UnavailableException>(async () => await all[3].Shard.ConfirmAsync(default));
+        await Assert.ThrowsAsync<UnavailableException>(async () => await all[3].Shard.RunAsync(ConfirmLeadership.Instance, default));
         all[3].Reaches = _ => true;
         await all[3].DoAsync(pay);
         Assert.Equal(Consortium.Funds - 1, await all[0].BalanceAsync("delta:cash"));

@@ -40,7 +40,7 @@ internal sealed class StaleSilo(LedgerInfo copied, HostPorts ports, ShardOptions
             key, new ShardIdentity(copied.Shards, new ShardOrigin(ports.OriginPrefix, key).ToString()),
             new ShardPorts(ports.Acceptors, ports.Index, ports.Signer, ports.Entropy, ports.Time) { FirstSet = copied.FirstSet }, options,
             logs.CreateLogger<Shard>());
-        _ = shard.RunAsync(CancellationToken.None);
+        _ = shard.RunLoopAsync(CancellationToken.None);
         return shard;
     }
 }

@@ -173,7 +173,7 @@ internal sealed class SimSilo(
             logs.CreateLogger<Shard>(),
             standby);
         _led.Add(shard);
-        Shards.Lead(shard, shard.RunAsync(CancellationToken.None), checkpoints: null);
+        Shards.Lead(shard, shard.RunLoopAsync(CancellationToken.None), checkpoints: null);
         return shard;
     }
 }

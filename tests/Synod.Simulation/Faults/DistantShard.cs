@@ -1,5 +1,4 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
+using Synod.Engine.Ledgers;
 using Synod.Engine.Ports;
 using Synod.Engine.Shards;
 using Synod.Ledger;
@@ -10,194 +9,177 @@ namespace Synod.Simulation;
 /// <summary>
 /// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and a <see cref="CallBatcher"/>, and a message
 /// may be given up as lost or unknown although it has arrived or arrives later. Looks at ids are gathered too. They and the first step of
-/// sums may be delayed. Other questions go straight to the shard.
+/// sums may be delayed. Other operations go straight to the shard.
 /// </summary>
-public class DistantShard : DispatchProxy
+internal sealed class DistantShard(
+    Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults, ISet<EntryPlace> sentTwice) : IShard
 {
     // The seconds by which the lender of a time is ahead of the shard. Most shards of a process agree.
     private static readonly double[] Leads = [0, 3_600, 0, 0.09, 0, 30, 0, -0.5, 0, 5, 0, -30];
 
-    private Link _link = null!;
+    private readonly SimRandom _random = world.Random.Fork();
+
+    // The results of lost copies that have arrived, by the list that was sent.
+    private readonly List<(IReadOnlyList<Command> Commands, Task<IReadOnlyList<CommandResult>> Results)> _arrived = [];
+
+    // When the sender answered, and what, by the list that was sent.
+    private readonly Dictionary<IReadOnlyList<Command>, (TimeSpan At, IReadOnlyList<CommandResult> Results)> _answers =
+        new(ReferenceEqualityComparer.Instance);
+
+    // True after a lost copy: the next one often finds the shard overloaded.
+    private bool _hasLost;
+
+    // The time in the last response, and the number of calls.
+    private (LeaderTime Reading, long At)? _heard;
+    private int _calls;
+
+    public ShardKey Key => shard.Key;
+
+    private CallBatcher<FindKnownIds, IReadOnlyList<TransactionId>> Looks => field ??= new(LookAsync, process.Time);
+
+    private CallBatcher<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
+        field ??= new(SendMessageAsync, process.Time);
+
+    private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
 
     /// <summary>A shard of this process, behind such a link.</summary>
-    public static IShard Of(Shard shard, World world, SimProcess process, Deployment deployment)
+    public static IShard Of(Shard shard, World world, SimProcess process, Deployment deployment) =>
+        new DistantShard(shard, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
+
+    public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
+        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
-        var distant = Create<IShard, DistantShard>();
-        ((DistantShard)distant)._link = new Link(
-            shard, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
-        return distant;
+        // Every second call is that of a front that has not used the ledger lately.
+        var sender = ++_calls % 2 == 0 ? new CommandSender(shard, SendAsync, options, process.Time) { FindBorrowed = Borrow } : Sender;
+        var results = await sender.SubmitAsync(commands, validity, cancellationToken);
+        _heard = shard.ReadTime() is { } reading ? (reading, process.Time.GetTimestamp()) : _heard;
+        _answers[commands] = (world.Now, results);
+        foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
+        {
+            results = [.. results.Zip(await copy.Results, Join)];
+        }
+
+        return results;
     }
 
-    /// <inheritdoc/>
-    [SuppressMessage("Reliability", "CA2012", Justification = "The proxy's caller unboxes the ValueTask, and awaits it once.")]
-    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => (targetMethod!.Name, args) switch
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) => operation switch
     {
-        (nameof(IShard.SubmitAsync), [IReadOnlyList<Command> commands, .., CancellationToken token]) =>
-            new ValueTask<IReadOnlyList<CommandResult>>(_link.SubmitAsync(commands, args[1] as Validity? ?? default, token)),
-        (nameof(IShard.AskAsync), [ShardQuery<ShardSize> question, CancellationToken token]) =>
-            new ValueTask<ShardSize>(_link.MeasureAsync(question, token)),
-        (nameof(IShard.KnownAmongAsync), [IReadOnlyList<TransactionId> ids, ulong height, CancellationToken token]) =>
-            new ValueTask<IReadOnlyList<TransactionId>>(_link.Looks.CallAsync((ids, height), token)),
-        _ => targetMethod.Invoke(_link.Shard, BindingFlags.DoNotWrapExceptions, null, args, null),
+        MeasureShard => MeasureAsync(operation, cancellationToken),
+        FindKnownIds look => new((Task<T>)(Task)Looks.CallAsync(look, cancellationToken)),
+        _ => shard.RunAsync(operation, cancellationToken),
     };
 
-    private sealed class Link(
-        Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults, ISet<EntryPlace> sentTwice)
+    private async ValueTask<T> MeasureAsync<T>(ShardOperation<T> operation, CancellationToken token)
     {
-        private readonly SimRandom _random = world.Random.Fork();
-
-        // The results of lost copies that have arrived, by the list that was sent.
-        private readonly List<(IReadOnlyList<Command> Commands, Task<IReadOnlyList<CommandResult>> Results)> _arrived = [];
-
-        // When the sender answered, and what, by the list that was sent.
-        private readonly Dictionary<IReadOnlyList<Command>, (TimeSpan At, IReadOnlyList<CommandResult> Results)> _answers =
-            new(ReferenceEqualityComparer.Instance);
-
-        // True after a lost copy: the next one often finds the shard overloaded.
-        private bool _hasLost;
-
-        // The time in the last response, and the number of calls.
-        private (LeaderTime Reading, long At)? _heard;
-        private int _calls;
-
-        public Shard Shard => shard;
-
-        public CallBatcher<(IReadOnlyList<TransactionId> Ids, ulong Height), IReadOnlyList<TransactionId>> Looks =>
-            field ??= new(LookAsync, process.Time);
-
-        private CallBatcher<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
-            field ??= new(SendMessageAsync, process.Time);
-
-        private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
-
-        public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
-            IReadOnlyList<Command> commands, Validity validity, CancellationToken token)
+        if (_random.Chance(2 * faults().LongDelay))
         {
-            // Every second call is that of a front that has not used the ledger lately.
-            var sender = ++_calls % 2 == 0 ? new CommandSender(shard, SendAsync, options, process.Time) { FindBorrowed = Borrow } : Sender;
-            var results = await sender.SubmitAsync(commands, validity, token);
-            _heard = shard.ReadTime() is { } reading ? (reading, process.Time.GetTimestamp()) : _heard;
-            _answers[commands] = (world.Now, results);
-            foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
-            {
-                results = [.. results.Zip(await copy.Results, Join)];
-            }
-
-            return results;
+            await process.PassAsync(TimeSpan.FromSeconds(_random.Fraction()));
         }
 
-        public async Task<ShardSize> MeasureAsync(ShardQuery<ShardSize> question, CancellationToken token)
-        {
-            if (_random.Chance(2 * faults().LongDelay))
-            {
-                await process.PassAsync(TimeSpan.FromSeconds(_random.Fraction()));
-            }
-
-            return await shard.AskAsync(question, token);
-        }
-
-        private (LeaderTime Reading, long At)? Borrow() => _heard is var (reading, at)
-            ? (reading with { Time = Timestamp.From(reading.Time.ToDateTimeOffset().AddSeconds(Leads[_calls / 2 % Leads.Length])) }, at)
-            : null;
-
-        // The shard answers a second copy as a repeat. Histories record calls, not copies, so the first copy's result replaces that answer.
-        // If the first copy's outcome is unknown, the history gets it as a call of its own.
-        private CommandResult Join(CommandResult told, CommandResult lost)
-        {
-            if ((told, lost) is (CommandResult.Done { IsRepeat: true } done, CommandResult.Failed { Why: OutcomeUnknownException }))
-            {
-                sentTwice.Add(done.Place);
-            }
-
-            return told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told;
-        }
-
-        private async Task<IReadOnlyList<TransactionId>[]> LookAsync((IReadOnlyList<TransactionId> Ids, ulong Height)[] looks)
-        {
-            var known = await Task.WhenAll(looks.Select(look => shard.KnownAmongAsync(look.Ids, look.Height, default).AsTask()));
-            if (_random.Chance(faults().LongDelay))
-            {
-                await process.PassAsync(TimeSpan.FromSeconds(0.1 * _random.Fraction()));
-            }
-
-            return known;
-        }
-
-        private async Task<IReadOnlyList<CommandResult>?> SendAsync(
-            IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
-        {
-            try
-            {
-                return await Copies.CallAsync((commands, validity, Authorship.Current), cancellationToken);
-            }
-            catch (TimeoutException)
-            {
-                return null;
-            }
-        }
-
-        private async Task<IReadOnlyList<CommandResult>[]> SendMessageAsync(
-            (IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author)[] copies)
-        {
-            if (!_random.Chance(_hasLost ? 2 * faults().StrayCopies : faults().StrayCopies))
-            {
-                _hasLost = false;
-                return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Validity, copy.Author)));
-            }
-
-            Exception why = new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
-            if (_hasLost)
-            {
-                _hasLost = false;
-                return Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
-            }
-
-            var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
-            world.Log($"{process} gives up {copies.Length} copies for {shard.Key}, which arrive after {delay.TotalSeconds:0.000} s");
-            var isLost = _hasLost = _random.Chance(0.7);
-            Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Validity, copy.Author, delay, isLost)));
-            why = new OutcomeUnknownException("The acceptors did not decide in time.");
-            return isLost ? throw new TimeoutException() : Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
-        }
-
-        private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author)
-        {
-            Authorship.Current = author;
-            return await shard.SubmitAsync(commands, validity, CancellationToken.None);
-        }
-
-        private async Task ArriveLateAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author, TimeSpan delay, bool isLost)
-        {
-            var sent = world.Now;
-            await process.PassAsync(delay);
-
-            // Only a lost copy binds the sender. The margin allows for timers, which round down. A borrowed time needs none.
-            var over = validity.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
-            var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
-                && answer.At >= sent && answer.At < over ? answer.Results : [];
-            var results = ExecuteAsync(commands, validity, author);
-            _arrived.Add((commands, results));
-            CheckLateCopy(await results, validity, toldEarly);
-        }
-
-        /// <param name="results">The copy's results.</param>
-        /// <param name="validity">Its conditions.</param>
-        /// <param name="toldEarly">The sender's answer, if that came before the copy arrived and before its time was over.</param>
-        private void CheckLateCopy(IReadOnlyList<CommandResult> results, Validity validity, IReadOnlyList<CommandResult> toldEarly)
-        {
-            if (results.OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > validity.NotAfter))
-            {
-                throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
-            }
-
-            if (toldEarly.Zip(results).Any(pair => pair is (not CommandResult.Done, CommandResult.Done { IsRepeat: false })))
-            {
-                throw new SimulationFailedException(
-                    Checkers.AcknowledgedOnce, $"{shard.Key} has executed a lost copy for which its sender did not wait.");
-            }
-        }
-
-        private static IReadOnlyList<CommandResult> AllFailed(IReadOnlyList<Command> commands, Exception why) =>
-            [.. commands.Select(_ => new CommandResult.Failed(why))];
+        return await shard.RunAsync(operation, token);
     }
+
+    private (LeaderTime Reading, long At)? Borrow() => _heard is var (reading, at)
+        ? (reading with { Time = Timestamp.From(reading.Time.ToDateTimeOffset().AddSeconds(Leads[_calls / 2 % Leads.Length])) }, at)
+        : null;
+
+    // The shard answers a second copy as a repeat. Histories record calls, not copies, so the first copy's result replaces that answer.
+    // If the first copy's outcome is unknown, the history gets it as a call of its own.
+    private CommandResult Join(CommandResult told, CommandResult lost)
+    {
+        if ((told, lost) is (CommandResult.Done { IsRepeat: true } done, CommandResult.Failed { Why: OutcomeUnknownException }))
+        {
+            sentTwice.Add(done.Place);
+        }
+
+        return told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told;
+    }
+
+    private async Task<IReadOnlyList<TransactionId>[]> LookAsync(FindKnownIds[] looks)
+    {
+        var known = await Task.WhenAll(looks.Select(look => shard.RunAsync(look, default).AsTask()));
+        if (_random.Chance(faults().LongDelay))
+        {
+            await process.PassAsync(TimeSpan.FromSeconds(0.1 * _random.Fraction()));
+        }
+
+        return known;
+    }
+
+    private async Task<IReadOnlyList<CommandResult>?> SendAsync(
+        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Copies.CallAsync((commands, validity, Authorship.Current), cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<IReadOnlyList<CommandResult>[]> SendMessageAsync(
+        (IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author)[] copies)
+    {
+        if (!_random.Chance(_hasLost ? 2 * faults().StrayCopies : faults().StrayCopies))
+        {
+            _hasLost = false;
+            return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Validity, copy.Author)));
+        }
+
+        Exception why = new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
+        if (_hasLost)
+        {
+            _hasLost = false;
+            return Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
+        }
+
+        var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
+        world.Log($"{process} gives up {copies.Length} copies for {shard.Key}, which arrive after {delay.TotalSeconds:0.000} s");
+        var isLost = _hasLost = _random.Chance(0.7);
+        Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Validity, copy.Author, delay, isLost)));
+        why = new OutcomeUnknownException("The acceptors did not decide in time.");
+        return isLost ? throw new TimeoutException() : Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
+    }
+
+    private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author)
+    {
+        Authorship.Current = author;
+        return await shard.SubmitAsync(commands, validity, CancellationToken.None);
+    }
+
+    private async Task ArriveLateAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author, TimeSpan delay, bool isLost)
+    {
+        var sent = world.Now;
+        await process.PassAsync(delay);
+
+        // Only a lost copy binds the sender. The margin allows for timers, which round down. A borrowed time needs none.
+        var over = validity.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
+        var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
+            && answer.At >= sent && answer.At < over ? answer.Results : [];
+        var results = ExecuteAsync(commands, validity, author);
+        _arrived.Add((commands, results));
+        CheckLateCopy(await results, validity, toldEarly);
+    }
+
+    /// <param name="results">The copy's results.</param>
+    /// <param name="validity">Its conditions.</param>
+    /// <param name="toldEarly">The sender's answer, if that came before the copy arrived and before its time was over.</param>
+    private void CheckLateCopy(IReadOnlyList<CommandResult> results, Validity validity, IReadOnlyList<CommandResult> toldEarly)
+    {
+        if (results.OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > validity.NotAfter))
+        {
+            throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
+        }
+
+        if (toldEarly.Zip(results).Any(pair => pair is (not CommandResult.Done, CommandResult.Done { IsRepeat: false })))
+        {
+            throw new SimulationFailedException(
+                Checkers.AcknowledgedOnce, $"{shard.Key} has executed a lost copy for which its sender did not wait.");
+        }
+    }
+
+    private static IReadOnlyList<CommandResult> AllFailed(IReadOnlyList<Command> commands, Exception why) =>
+        [.. commands.Select(_ => new CommandResult.Failed(why))];
 }

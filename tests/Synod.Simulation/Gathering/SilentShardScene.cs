@@ -20,7 +20,7 @@ internal sealed class SilentShardScene(AccountId[][] accounts, ShardOptions opti
     {
         var (silent, silence) = (random.Below(accounts.Length), new TaskCompletionSource());
         var router = new LedgerShards(
-            ledger.Info, [.. ledger.Shards.Select((shard, number) => number == silent ? SilentShard.Of(shard, silence.Task) : shard)],
+            ledger.Info, [.. ledger.Shards.Select((shard, number) => number == silent ? new SilentShard(shard, silence.Task) : shard)],
             options with { MaxLonePayments = 0, ClaimTimeout = TimeSpan.FromHours(1) }, ledger.Time);
         var shards = Enumerable.Range(0, accounts.Length).ToArray();
         var payments = shards.SelectMany(from => shards.Select(to => (From: from, To: to))).OrderBy(_ => random.Fraction()).ToLookup(

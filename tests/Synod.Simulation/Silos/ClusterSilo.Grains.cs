@@ -99,15 +99,15 @@ internal sealed partial class ClusterSilo : ISleepPeers
 
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger)
     {
-        await Directory.ConfirmAsync(default);
-        return await Directory.FindListedAsync(ledger, default) ?? throw new LedgerNotFoundException(ledger.Value);
+        await Directory.RunAsync(ConfirmLeadership.Instance, default);
+        return await Directory.RunAsync(new FindLedger(ledger), default) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     private async Task LeadAsync(Shard shard, LedgerInfo info, Activation activation)
     {
         using var leaving = new CancellationTokenSource();
         _run.World.Log($"{this} activates {shard.Key}");
-        var loop = shard.RunAsync(default);
+        var loop = shard.RunLoopAsync(default);
         var holds = info.Shards > 1 ? Route(info).KeepHoldsAsync(shard, Logs, leaving.Token) : Task.CompletedTask;
         Shards.Lead(shard, loop, checkpoints: null);
         await loop;

@@ -47,7 +47,7 @@ internal sealed class ClusterView(SilosSimulation run, ClusterSilo self) : ISilo
     public bool IsLedElsewhere(ShardKey shard) => HasJoined && LeaderOf(shard) != self;
 
     public Task ActivateAsync(ShardKey shard, CancellationToken cancellationToken) =>
-        self.ServeAsync(shard, led => led.AskAsync(new VisitShard(), cancellationToken), isUse: false);
+        self.ServeAsync(shard, led => led.RunAsync(new VisitShard(), cancellationToken), isUse: false);
 
     public async Task RunAsync(Func<Task> work)
     {

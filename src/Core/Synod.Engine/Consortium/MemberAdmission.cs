@@ -95,7 +95,7 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         }
 
         var id = (command as SubmitTransaction)?.Id ?? ((ReverseTransaction)command).Id;
-        return await shard.FindTransactionAsync(id, ReadConsistency.Local, cancellationToken) is null;
+        return await shard.RunAsync(new FindShardTransaction(id, ReadConsistency.Local), cancellationToken) is null;
     }
 
     /// <summary>
@@ -160,6 +160,6 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         return RefundDates.RefusalOf(date, original.Creation, original.Resolution, LedgerCalendar.OfUtc);
 
         ValueTask<TransactionView?> FindAsync(TransactionId wanted) =>
-            shard.FindTransactionAsync(wanted, ReadConsistency.Local, cancellationToken);
+            shard.RunAsync(new FindShardTransaction(wanted, ReadConsistency.Local), cancellationToken);
     }
 }

@@ -127,7 +127,7 @@ internal sealed partial class MemberRole : IShardRole
         await LoadConsortiumAsync(chain, cancellationToken);
         var orders = new OwnBatches(
             member.Given.Journal, chain, _mailbox, () => PendingBlock.NewSalt(_ports.Entropy),
-            pending => _parts.Reads.AnswerAsync(pending, cancellationToken));
+            pending => pending.AnswerAsync(Key.Number, _parts.Chain, _parts.Blocks, cancellationToken));
         var loop = new MemberLoop(Key, member, chain, _mailbox, orders, NewProbes, ApplyErasureAsync, _parts.Log);
         using var stop = cancellationToken.UnsafeRegister(_ => member.Given.Signal.Wake(), null);
         await _turn.WaitAsync(CancellationToken.None);
@@ -185,7 +185,7 @@ internal sealed partial class MemberRole : IShardRole
     // An incomplete erasure is only logged, so that one unreachable acceptor of several does not stop the member from processing blocks.
     private async ValueTask ApplyErasureAsync(MetadataErased erased)
     {
-        if (!await _shard.TryRepeatErasureAsync(erased))
+        if (!await _shard.Eraser.TryRepeatAsync(erased))
         {
             LogErasureIncomplete(_parts.Log, erased.Owner, Key);
         }

@@ -127,7 +127,7 @@ internal sealed class EventMerge
         {
             var known = _read[one.Shard];
             var room = Math.Max(1, _limit - known.Events.Count);
-            var more = await _ledger.Shards[one.Shard].AskAsync(
+            var more = await _ledger.Shards[one.Shard].RunAsync(
                 new ReadShardEvents(_filter, known.Next, room, one.Allowance, known.Timeline), cancellationToken);
             _read[one.Shard] = more with { Events = [.. known.Events, .. more.Events] };
         }));

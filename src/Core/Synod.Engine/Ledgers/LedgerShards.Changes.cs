@@ -76,7 +76,7 @@ public sealed partial class LedgerShards
     /// </returns>
     public async ValueTask<CommandResult> CloseBooksAsync(Timestamp before, CancellationToken cancellationToken)
     {
-        var heads = await Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
+        var heads = await Task.WhenAll(shards.Select(shard => shard.RunAsync(ReadHead.Instance, cancellationToken).AsTask()));
         var now = heads.Select(head => head.Now).Append(Timestamp.From(time.GetUtcNow())).Min();
         if (before > now)
         {
@@ -86,7 +86,7 @@ public sealed partial class LedgerShards
 
         // This read also checks availability: a shard that cannot write still reports its head, but fails here. The other shards must not
         // close their books without that shard.
-        var settings = await Task.WhenAll(shards.Select(shard => shard.SettingsAsync(cancellationToken).AsTask()));
+        var settings = await Task.WhenAll(shards.Select(shard => shard.RunAsync(ListSettings.Instance, cancellationToken).AsTask()));
 
         // Refuse here to begin closing the books of a sealed ledger (one whose writes were stopped for its deletion). A sealed shard itself
         // accepts both steps of a closing, since it cannot tell a new closing from one that another shard has already begun.
@@ -118,7 +118,7 @@ public sealed partial class LedgerShards
     private async Task<CommandResult> CloseAllAsync(Timestamp before, bool isSettled, CancellationToken cancellationToken)
     {
         var results = await Task.WhenAll(
-            shards.Select(async shard => (await shard.SubmitAsync([new CloseBooks(before, isSettled)], cancellationToken))[0]));
+            shards.Select(async shard => (await shard.SubmitAsync([new CloseBooks(before, isSettled)], default, cancellationToken))[0]));
         var hasBegun = isSettled || results.Any(result => result is CommandResult.Done);
         return Array.Find(results, result => result is not CommandResult.Done) switch
         {
@@ -133,7 +133,7 @@ public sealed partial class LedgerShards
     /// </summary>
     internal async Task ResolveAsync(IShard shard, CancellationToken cancellationToken)
     {
-        await shard.ConfirmAsync(cancellationToken);
+        await shard.RunAsync(ConfirmLeadership.Instance, cancellationToken);
         await _across.Reconciler.ReconcileAsync(shard, accounts: null, cancellationToken);
     }
 
@@ -142,13 +142,13 @@ public sealed partial class LedgerShards
     {
         if (owner.Transaction is not { } transaction)
         {
-            return await ShardOf(owner.Account!.Value).EraseMetadataAsync(owner, cancellationToken);
+            return await ShardOf(owner.Account!.Value).RunAsync(new EraseMetadata(owner), cancellationToken);
         }
 
         // Confirm leadership before searching for the transaction's shard: it may be in a block that this process has not seen yet.
         await ConfirmAsync(cancellationToken);
         return await FindShardAsync(transaction, cancellationToken) is { } home
-            ? await home.EraseMetadataAsync(owner, cancellationToken)
+            ? await home.RunAsync(new EraseMetadata(owner), cancellationToken)
             : null;
     }
 }

@@ -74,7 +74,7 @@ public sealed partial class LedgerShards
             where routes[i].Answer is null && commands[i] is ReverseTransaction
             group ((ReverseTransaction)commands[i]).Reverses by routes[i].Shard into home
             from ids in home.Distinct().Chunk(FindOriginals.MaxIds)
-            select shards[home.Key].AskAsync(new FindOriginals(ids), cancellationToken).AsTask());
+            select shards[home.Key].RunAsync(new FindOriginals(ids), cancellationToken).AsTask());
         return found.SelectMany(list => list.Transactions).ToDictionary(view => view.Creation.Id);
     }
 
@@ -171,7 +171,7 @@ public sealed partial class LedgerShards
     private async Task<CommandResult> RetryAfterHoldAsync(IShard shard, Command command, Validity validity)
     {
         var id = TransactionRouter.NewId(command)!.Value;
-        if (await shard.FindHoldAsync(id, CancellationToken.None) is { } hold
+        if (await shard.RunAsync(new FindHold(id), CancellationToken.None) is { } hold
             && (await _across.Resolver.ResolveAsync(shard, [hold], CancellationToken.None)).Settled == 0)
         {
             return TransactionRouter.OnItsWay(id);

@@ -14,13 +14,13 @@ public sealed partial class LedgerShards
         return question.AnswerAsync(this, cancellationToken);
     }
 
-    /// <summary>Sends the same query to every shard, and returns the results in shard order.</summary>
-    internal Task<T[]> AskEachAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
-        Task.WhenAll(shards.Select(shard => shard.AskAsync(question, cancellationToken).AsTask()));
+    /// <summary>Runs the same operation on every shard, and returns the results in shard order.</summary>
+    internal Task<T[]> RunOnEachAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
+        Task.WhenAll(shards.Select(shard => shard.RunAsync(operation, cancellationToken).AsTask()));
 
     /// <summary>The newest block of each shard, as far as this process knows.</summary>
     internal Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(shards.Select(shard => shard.HeadAsync(cancellationToken).AsTask()));
+        Task.WhenAll(shards.Select(shard => shard.RunAsync(ReadHead.Instance, cancellationToken).AsTask()));
 
     /// <summary>Returns a cursor (<see cref="ShardPositions"/>) that points after the newest known block of each shard.</summary>
     internal async Task<ulong[]> EndsAsync(CancellationToken cancellationToken) =>
@@ -32,7 +32,7 @@ public sealed partial class LedgerShards
         EventFilter filter, ShardPosition[] from, int limit, int mostLookedAt, CancellationToken cancellationToken)
     {
         var read = await Task.WhenAll(shards.Zip(from, (shard, at) =>
-            shard.AskAsync(new ReadShardEvents(filter, at.Entries, limit, mostLookedAt, at.Timeline), cancellationToken).AsTask()));
+            shard.RunAsync(new ReadShardEvents(filter, at.Entries, limit, mostLookedAt, at.Timeline), cancellationToken).AsTask()));
         return !read.Any(page => page.IsLost) ? read : throw new HistoryLostException(
             $"The ledger '{info.Name}' was recovered with data loss, and has lost entries that this reader has already read.")
         {
@@ -49,7 +49,7 @@ public sealed partial class LedgerShards
     {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await Task.WhenAny(shards.Select(
-            (shard, number) => shard.AskAsync(new AwaitGrowth(sizes[number], AwaitGrowth.Shorten(wait)), enough.Token).AsTask()));
+            (shard, number) => shard.RunAsync(new AwaitGrowth(sizes[number], AwaitGrowth.Shorten(wait)), enough.Token).AsTask()));
         enough.Cancel();
         cancellationToken.ThrowIfCancellationRequested();
     }
@@ -65,7 +65,7 @@ public sealed partial class LedgerShards
 
         // Merge all shards' lists of recoveries with data loss, since one shard's list may be incomplete. A shard may have skipped a
         // recovery that the next one replaced at once. And a read replica may not yet have copied the shard's first block after a recovery.
-        var ofShards = await AskEachAsync(new ListDataLosses(), cancellationToken);
+        var ofShards = await RunOnEachAsync(new ListDataLosses(), cancellationToken);
         var setbacks = ofShards.SelectMany(own => own).OrderBy(one => one.Began).DistinctBy(one => one.Timeline).Select(first => first with
         {
             KeptEntries = new([.. ofShards.Zip(heads, (own, head) =>

@@ -50,7 +50,7 @@ public sealed partial class LedgerShards(
 
     /// <summary>Ensures that any later read, of any shard, is no older than this call.</summary>
     public Task ConfirmAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(shards.Select(s => s.ConfirmAsync(cancellationToken).AsTask()));
+        Task.WhenAll(shards.Select(Task (shard) => shard.RunAsync(ConfirmLeadership.Instance, cancellationToken).AsTask()));
 
     /// <summary>The shard that has the transaction; null if this process knows of none.</summary>
     public ValueTask<IShard?> FindShardAsync(TransactionId id, CancellationToken cancellationToken) =>
@@ -65,7 +65,9 @@ public sealed partial class LedgerShards(
             ThrowIfStep(commands);
         }
 
-        return shards is [var only] ? only.SubmitAsync(commands, cancellationToken) : Gatherer.SubmitAsync(commands, cancellationToken);
+        return shards is [var only]
+            ? only.SubmitAsync(commands, default, cancellationToken)
+            : Gatherer.SubmitAsync(commands, cancellationToken);
     }
 
     // Rejects internal commands, which clients must not submit: the steps of cross-shard transactions, and the commands with which services

@@ -153,7 +153,18 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         }
     }
 
-    /// <summary>Answers all commands. Call it only after the block is chosen and applied.</summary>
+    /// <summary>
+    /// Answers all commands. Call it only after the block is chosen and applied. The result of an idempotent retry is read from the block
+    /// that has the original entry.
+    /// </summary>
+    public ValueTask AnswerAsync(int shard, ShardChain chain, ChosenBlocks blocks, CancellationToken cancellationToken) => AnswerAsync(
+        shard, chain.AccountsOf, async index =>
+        {
+            var block = await blocks.OfEntryAsync(index, cancellationToken);
+            return new CommandResult.Done(block.Place(shard, index), IsRepeat: true) { Leaf = block.Leaf(index) };
+        });
+
+    /// <summary>Answers all commands, with the given lookups of accounts and of the results of earlier entries.</summary>
     public async ValueTask AnswerAsync(int shard, AccountsOf accountsOf, Func<ulong, ValueTask<CommandResult.Done>> earlier)
     {
         // All results are computed before any is answered. If a lookup fails halfway, no command may have been answered, since they may be

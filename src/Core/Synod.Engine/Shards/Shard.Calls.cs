@@ -9,77 +9,13 @@ namespace Synod.Engine.Shards;
 public sealed partial class Shard
 {
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        _current.SubmitAsync(commands, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         _current.SubmitAsync(commands, validity, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask ConfirmAsync(CancellationToken cancellationToken) => _current.ConfirmAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) => _current.ReachAsync(time, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => _current.AcceptClockAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
-        _current.AskAsync(question, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) => _current.HeadAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
-        _current.LedgersAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
-        _current.FindListedAsync(name, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        _current.FindTransactionAsync(id, consistency, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
-        _current.SettingsAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) =>
-        _current.KnownAmongAsync(ids, height, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        _current.AssetsAsync(accounts, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        _current.ReadAccountsAsync(accounts, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
-        _current.FindHoldAsync(id, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
-        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>
-        _current.DecisionsAsync(participant, holds, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<int>> LastAbortsAsync(IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
-        _current.LastAbortsAsync(ids, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
-        _current.EraseMetadataAsync(owner, cancellationToken);
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
+        _current.RunAsync(operation, cancellationToken);
 
     /// <inheritdoc cref="ShardIncarnation.FindHoldersAsync"/>
     internal static ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(

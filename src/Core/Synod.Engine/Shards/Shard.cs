@@ -22,7 +22,7 @@ public sealed partial class Shard : IShard
     private volatile ShardIncarnation _current;
     private bool _isDraining;
 
-    /// <summary>Creates a shard, which does nothing until <see cref="RunAsync"/> is called.</summary>
+    /// <summary>Creates a shard, which does nothing until <see cref="RunLoopAsync"/> is called.</summary>
     public Shard(ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log)
         : this(key, identity, ports, options, log, standby: null)
     {
@@ -66,13 +66,13 @@ public sealed partial class Shard : IShard
     /// Runs the shard until it is drained, permanently loses its leadership, or finds a fault that needs an operator. It never throws.
     /// Cancelling the token stops it at any point, which has the same effect on the chain as a crash.
     /// </summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunLoopAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
             try
             {
-                await _current.RunAsync(cancellationToken);
+                await _current.RunLoopAsync(cancellationToken);
                 await _current.CloseAsync();
                 if (!_current.Life.NeedsSuccessor || !await TryReplaceAsync(cancellationToken))
                 {

@@ -3,7 +3,7 @@ using Synod.Engine.Ports;
 
 namespace Synod.Engine.Shards;
 
-/// <content>Reads, which run concurrently with the loop.</content>
+/// <content>The status, and the checks that make a read current. They run concurrently with the loop.</content>
 internal sealed partial class ShardIncarnation
 {
     // How far a caller's clock may be ahead of the shard's. A read as of a time up to this far in the future waits for that time.
@@ -41,60 +41,6 @@ internal sealed partial class ShardIncarnation
     /// <summary>Reads the shard's ledger time. Returns null while the shard accepts no commands.</summary>
     public LeaderTime? ReadTime() => Unavailable is null ? new LeaderTime(_ports.Clock.Id, Now(), _ports.Time.GetElapsedTime(0)) : null;
 
-    /// <inheritdoc/>
-    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken)
-    {
-        _life.ThrowIfUnreadable();
-        var clock = Role.ReadClock();
-        return new(_chain.Read(s => new ShardHead(
-            _reads.SeenIn(s), s.TreeSize, s.TreeRoot, s.Digest, s.HeadTimestamp, s.AccountCount)
-        {
-            Closing = s.Closing,
-            State = s.Stage.State,
-            Timeline = s.Signers.TimelineOf(s.TreeSize),
-            Now = clock.Time,
-            AheadOfClock = clock.Ahead,
-        }));
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) => ReadStateAsync(LedgerInfo.ListedIn);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerInfo?> FindListedAsync(LedgerName name, CancellationToken cancellationToken) =>
-        ReadStateAsync(state => LedgerInfo.FindIn(state, name));
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken)
-    {
-        _life.ThrowIfUnavailable();
-        return new(_chain.Read(state => state.Settings).Values.ToArray());
-    }
-
-    /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken)
-    {
-        await CatchUpToAsync(height, cancellationToken);
-        return [.. (await WithShardFailure(_chain.Index.FindTransactionsAsync(Key, ids, cancellationToken))).Keys];
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
-    {
-        return WithShardFailure(question.AnswerAsync(_reads, cancellationToken));
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        WithShardFailure(_reads.ReadAccountsAsync(accounts, cancellationToken));
-
-    /// <inheritdoc/>
-    public ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        WithShardFailure(_reads.FindTransactionAsync(id, consistency, cancellationToken));
-
     /// <summary>True once the shard has read its whole chain.</summary>
     internal bool IsRecovered => _life.IsRecovered;
 
@@ -117,11 +63,11 @@ internal sealed partial class ShardIncarnation
 
     SigningKeys ILeadership.Keys => _ports.Signer.Keys;
 
-    void ILeadership.ThrowIfUnavailable() => _life.ThrowIfUnavailable();
-
     void ILeadership.ThrowIfUnreadable() => _life.ThrowIfUnreadable();
 
-    ValueTask ILeadership.ReachAsync(AsOf asOf, CancellationToken cancellationToken) => ReachAsync(asOf, cancellationToken);
+    /// <inheritdoc cref="ShardReads.ReadyAsync"/>
+    internal ValueTask ReadyAsync(ReadConsistency consistency, CancellationToken cancellationToken) =>
+        _reads.ReadyAsync(consistency, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask ConfirmAsync(CancellationToken cancellationToken) => ConfirmAsync(default, cancellationToken);
@@ -178,32 +124,13 @@ internal sealed partial class ShardIncarnation
         return set is not null && await set.IsUndecidedAsync(new Slot(head.Height + 1), cancellationToken);
     }
 
-    /// <inheritdoc/>
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken)
-    {
-        _life.ThrowIfUnavailable();
-        var before = Role.ReadClock();
-        Role.ReadClock(accepts: true);
-
-        // Wake the loop, since it computed its wait for the next expiry from the time before the jump.
-        _mailbox.Wake();
-
-        // Return how far the ledger time has jumped, computed from the clock reading before the jump alone. The difference of two readings
-        // would count any pause of this thread as part of the jump.
-        return new(before.State is ClockState.Waits or ClockState.WaitsForPerson ? -before.Ahead : TimeSpan.Zero);
-    }
-
     /// <summary>How long ago something was, by the shard's time.</summary>
     internal TimeSpan TimeSince(Timestamp then) => Now().ToDateTimeOffset() - then.ToDateTimeOffset();
 
     private Timestamp Now() => Role.ReadClock().Time;
 
     /// <inheritdoc/>
-    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
-        ReachAsync(new AsOf(null, time), cancellationToken);
-
-    /// <inheritdoc cref="ILeadership.ReachAsync"/>
-    private async ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken)
+    public async ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken)
     {
         _life.ThrowIfUnreadable();
         if (!IsPast(asOf))
@@ -242,24 +169,28 @@ internal sealed partial class ShardIncarnation
 
     private bool IsPast(AsOf asOf) => _chain.Read(s => asOf.Time is { } time ? time <= s.HeadTimestamp : (asOf.Height ?? 0) <= s.Height);
 
-    // Makes sure that this shard has the block at the given height, which the caller knows to be chosen. A deposed leader may lack that
-    // block, and the call then fails.
-    private ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
+    /// <summary>
+    /// Makes sure that this shard has the block at the given height, which the caller knows to be chosen. A deposed leader may lack that
+    /// block, and the call then fails.
+    /// </summary>
+    internal ValueTask CatchUpToAsync(ulong height, CancellationToken cancellationToken) =>
         ReachAsync(new AsOf(height, null), cancellationToken);
 
     /// <inheritdoc cref="ShardChain.Read"/>
     internal T Read<T>(Func<ShardState, T> read) => _chain.Read(read);
 
     /// <summary>Reads the state in this process, without confirming leadership.</summary>
-    private ValueTask<T> ReadStateAsync<T>(Func<ShardState, T> read)
+    internal ValueTask<T> ReadStateAsync<T>(Func<ShardState, T> read)
     {
         _life.ThrowIfUnreadable();
         return new(_chain.Read(read));
     }
 
-    // While the shard is unavailable, a read may fail because index rows could not be written. Report the shard's own unavailability
-    // instead of that store error, since it tells callers to retry.
-    private ValueTask<T> WithShardFailure<T>(ValueTask<T> read)
+    /// <summary>
+    /// While the shard is unavailable, a read may fail because index rows could not be written. This reports the shard's own unavailability
+    /// instead of that store error, since it tells callers to retry.
+    /// </summary>
+    internal ValueTask<T> WithShardFailure<T>(ValueTask<T> read)
     {
         return _life.Unavailable is null ? read : AwaitAsync(read);
 

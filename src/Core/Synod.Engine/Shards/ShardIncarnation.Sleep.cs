@@ -29,7 +29,7 @@ internal sealed partial class ShardIncarnation
     {
         get
         {
-            var isUnused = Sleep is { IsIdle: true } && Unavailable is null && Waiting == 0 && _erasing.CurrentCount > 0;
+            var isUnused = Sleep is { IsIdle: true } && Unavailable is null && Waiting == 0 && !Eraser.IsBusy;
             if (!isUnused || Damage.Count > 0 || Role.Witnesses?.IsBehind == true)
             {
                 return false;

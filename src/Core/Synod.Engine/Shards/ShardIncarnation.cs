@@ -22,7 +22,6 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private readonly ShardChain _chain;
     private readonly ShardChain? _unusedStandbyChain;
     private readonly ChosenBlocks _blocks;
-    private readonly EarlierTransactions _earlier;
     private readonly ShardReads _reads;
     private readonly SubmitDeadline _deadline;
     private readonly ShardAlarm? _alarm;
@@ -32,7 +31,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private Task? _loop;
     private bool _hasEndedRole;
 
-    /// <summary>Creates an incarnation, which does nothing until <see cref="RunAsync"/> is called.</summary>
+    /// <summary>Creates an incarnation, which does nothing until <see cref="RunLoopAsync"/> is called.</summary>
     /// <param name="standby">A stopped standby, whose chain it continues; null for none.</param>
     /// <param name="sleep">
     /// The previous incarnation's <see cref="ShardSleep"/>, which this one keeps using; null for the first incarnation.
@@ -68,15 +67,16 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
 
         _life = new ShardLife(key, _chain, isWarm, _mailbox, lineage, ports, options, log);
         _blocks = new ChosenBlocks(key, _acceptors, _chain.Index, ports.Cache, ports.Time);
-        _earlier = new EarlierTransactions(key, _chain.Index, _blocks);
+        var earlier = new EarlierTransactions(key, _chain.Index, _blocks);
         var pauses = new ShardPauses(ports.Time);
-        _reads = new ShardReads(key, _chain, _blocks, _earlier, this, pauses, ports.Time)
+        _reads = new ShardReads(key, _chain, _blocks, earlier, this, pauses, ports.Time)
         {
             EntriesPerSearch = options.EntriesPerSearch,
             Calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null,
         };
 
-        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, _earlier, _reads);
+        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, earlier, _reads);
+        Eraser = new ShardEraser(this, parts);
         _alarm = NewAlarm();
         if (_alarm is not null && options.SleepAfter is { } after)
         {
@@ -149,6 +149,14 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// </summary>
     internal ShardChain Chain => _chain;
 
+    internal ShardIdentity Identity => _identity;
+
+    internal Mailbox Mailbox => _mailbox;
+
+    internal ShardReads Reads => _reads;
+
+    internal ShardEraser Eraser { get; }
+
     /// <inheritdoc cref="ShardPorts.Memory"/>
     internal StateMemory? Memory => _ports.Memory;
 
@@ -167,7 +175,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <summary>
     /// Runs the shard's main loop until it ends. It throws only if the heap is full. A repeated call waits for the same loop.
     /// </summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public async Task RunLoopAsync(CancellationToken cancellationToken)
     {
         var isFirstCall = _loop is null;
         _loop ??= _life.RunAsync(Role, cancellationToken);
@@ -227,10 +235,6 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     }
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        SubmitAsync(commands, default, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -249,6 +253,13 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         }
 
         return Role.AdmitAsync(commands, validity, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
+    {
+        var result = operation.ExecuteAsync(this, cancellationToken);
+        return operation.ReportsStoreFailure ? result : WithShardFailure(result);
     }
 
     /// <summary>Queues commands that the role has admitted, and waits for their results.</summary>
@@ -326,7 +337,15 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
         }
     }
 
-    async ValueTask<(ulong Slot, Hash256 Hash)> ILeadership.MoveAsync(int revision, int set, CancellationToken cancellationToken)
+    /// <summary>
+    /// Takes part in a change of the store's acceptors: moves the shard to the next set of acceptors, by recording that set in its chain.
+    /// It does so only once the change can no longer be cancelled. The store's plan, its record of the change, is reloaded first if this
+    /// process has a revision older than <paramref name="revision"/>.
+    /// </summary>
+    /// <returns>
+    /// The height and hash of the last block that a set of acceptors older than <paramref name="set"/> decided; height 0 if there is none.
+    /// </returns>
+    internal async ValueTask<(ulong Slot, Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken)
     {
         _life.ThrowIfUnavailable();
         if (_acceptors.Store.Plan.Revision < revision)

@@ -268,7 +268,8 @@ internal sealed partial class ShardLife(
         lineage.NoteEnd(why);
     }
 
-    /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
+    /// <summary>Throws unless the shard answers both reads and commands.</summary>
+    /// <exception cref="UnavailableException">The shard does not answer, or is read-only.</exception>
     public void ThrowIfUnavailable()
     {
         if (_unavailable is { } unavailable)

@@ -20,62 +20,8 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
 
-    public ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
-        RunAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken);
-
-    public ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
-        RunAsync(shard => shard.ReachAsync(time, cancellationToken), cancellationToken);
-
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
-
-    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.HeadAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.LedgersAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.SettingsAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.AssetsAsync(accounts, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.ReadAccountsAsync(accounts, cancellationToken), cancellationToken);
-
-    public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
-        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.DecisionsAsync(participant, holds, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<int>> LastAbortsAsync(IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.LastAbortsAsync(ids, cancellationToken), cancellationToken);
-
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
-
-    private async ValueTask RunAsync(Func<Shard, ValueTask> step, CancellationToken cancellationToken) => await CallAsync(
-        async shard =>
-        {
-            await step(shard);
-            return true;
-        },
-        cancellationToken);
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.RunAsync(operation, cancellationToken), cancellationToken, operation.IsUse);
 
     private async ValueTask<T> CallAsync<T>(Func<Shard, ValueTask<T>> call, CancellationToken cancellationToken, bool isUse = true)
     {

@@ -157,7 +157,7 @@ public class DeletionTests
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         await server.SubmitOneAsync(Pay("held", "world", "a", 1, new PendingTerms(1)));
-        await server.Shards.Last().SubmitAsync([new ChangeShardState(LedgerState.Ending, 2)], default);
+        await server.Shards.Last().SubmitAsync([new ChangeShardState(LedgerState.Ending, 2)], default, default);
         await machine.CrashAsync();
         await machine.Time.AdvanceAsync(5 * Second);
         var ports = new HostPorts(
@@ -167,7 +167,7 @@ public class DeletionTests
         await restored.StartAsync(default);
 
         var why = await Assert.ThrowsAsync<UnavailableException>(
-            async () => await restored.Shards.Last().ReachAsync(Timestamp.From(machine.Time.GetUtcNow()), default));
+            async () => await restored.Shards.Last().RunAsync(new ReachTime(Timestamp.From(machine.Time.GetUtcNow())), default));
 
         Assert.Equal(UnavailableReason.Deleted, why.Reason);
         Assert.Equal("0", await restored.BalanceAsync("a"));

@@ -11,7 +11,7 @@ public class LedgerCreationTests
         await using var machine = new Machine();
         var server = await machine.StartAsync();
         var directory = new InterceptedShard(server.Shards.First());
-        directory.Altered = answer => directory.Confirmations == 0 ? Array.Empty<LedgerInfo>() : answer;
+        directory.Altered = answer => directory.Confirmations == 0 && answer is LedgerInfo ? null : answer;
 
         var (info, result) = await new Front(server, directory, machine.Signer).CreateLedgerAsync(Machine.Bank, 1, default);
 
@@ -25,7 +25,7 @@ public class LedgerCreationTests
     {
         await using var machine = new Machine();
         var server = await machine.StartAsync();
-        var directory = new InterceptedShard(server.Shards.First()) { Altered = _ => Array.Empty<LedgerInfo>() };
+        var directory = new InterceptedShard(server.Shards.First()) { Altered = answer => answer is LedgerInfo ? null : answer };
         var front = new Front(server, directory, machine.Signer);
 
         var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(() => front.CreateLedgerAsync(Machine.Bank, 1, default).AsTask());

@@ -117,7 +117,7 @@ public sealed class TroubleTests
         var order = Pay("order", payer, payee, 10, default(PendingTerms));
         await server.SubmitOneAsync(order);
         var participant = server.Shards.Single(shard => shard.Key == new ShardKey(Bank, 1));
-        await participant.SubmitAsync([new CloseBooks(new Timestamp(9), false), new CloseBooks(new Timestamp(9), true)], default);
+        await participant.SubmitAsync([new CloseBooks(new Timestamp(9), false), new CloseBooks(new Timestamp(9), true)], default, default);
 
         var early = new CapturePending(TransactionId.Parse("early"), order.Id, [new Amount(3)]) { EffectiveAt = new Timestamp(5) };
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(early));

@@ -14,7 +14,7 @@ public class CrossShardBatchTests
         await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1)));
         var (before, asked) = (await HeadsAsync(bank), new ConcurrentBag<object>());
         var committed = Observe(bank, command => command is CommitHold, times: 600);
-        Array.ForEach(bank.Shards, shard => shard.BeforeQuestion = async question =>
+        Array.ForEach(bank.Shards, shard => shard.BeforeOperation = async question =>
         {
             await Task.Yield();
             asked.Add(question);
@@ -51,7 +51,7 @@ public class CrossShardBatchTests
 
         Assert.Equal([1UL, 2, 2], (await HeadsAsync(bank)).Zip(before, (now, then) => now.Seen.Height - then.Seen.Height));
         Assert.Equal(["1000", "19000"], await bank.BalancesAsync(On(1, 1), On(2, 1)));
-        var found = await bank.Shards[0].FindTransactionAsync(payments[7].Id, ReadConsistency.Local, default);
+        var found = await bank.Shards[0].RunAsync(new FindShardTransaction(payments[7].Id, ReadConsistency.Local), default);
         Assert.Equal(payments[7].Metadata, found!.Metadata);
         Assert.Equal([1, 2], found.Creation.Agreement!.Votes.Select(vote => vote.Shard));
         var again = await SubmitAsync(bank, payments[7], payments[8] with { Metadata = Metadata.None });
@@ -124,7 +124,8 @@ public class CrossShardBatchTests
         await bank.SubmitAsync(Pay("funds", null, (On(0, 0), On(0, 1), 5)));
 
         Assert.Equal("new", Say((await SubmitAsync(bank, pay))[0]));
-        Assert.Equal(2, (await bank.Shards[0].FindTransactionAsync(pay.Id, ReadConsistency.Local, default))!.Creation.Agreement!.Attempt);
+        Assert.Equal(
+            2, (await bank.Shards[0].RunAsync(new FindShardTransaction(pay.Id, ReadConsistency.Local), default))!.Creation.Agreement!.Attempt);
     }
 
     [Fact]
@@ -152,7 +153,7 @@ public class CrossShardBatchTests
         bank.Shards[1].Before = step => isCut && step.GetType().Name == lost
             ? throw new OutcomeUnknownException("It is lost.")
             : Task.CompletedTask;
-        bank.Shards[1].BeforeQuestion = question => isCut && question.GetType().Name == lost
+        bank.Shards[1].BeforeOperation = question => isCut && question.GetType().Name == lost
             ? throw new UnavailableException(UnavailableReason.Starting, "It is lost.")
             : Task.CompletedTask;
         SubmitTransaction[] batch =
@@ -191,7 +192,8 @@ public class CrossShardBatchTests
     private static async Task<IReadOnlyList<CommandResult>> SubmitAsync(ShardedBank bank, params SubmitTransaction[] transactions) =>
         await bank.Ledger.SubmitAsync(BulkTransactions.ToBatch(transactions), default);
 
-    private static Task<ShardHead[]> HeadsAsync(ShardedBank bank) => Task.WhenAll(bank.Shards.Select(s => s.HeadAsync(default).AsTask()));
+    private static Task<ShardHead[]> HeadsAsync(ShardedBank bank) =>
+        Task.WhenAll(bank.Shards.Select(s => s.RunAsync(ReadHead.Instance, default).AsTask()));
 
     // Completes when so many commands of a kind were carried out.
     private static Task Observe(ShardedBank bank, Func<Command, bool> counts, int times)

@@ -38,12 +38,12 @@ public class CrossShardTests
         await bank.SubmitAsync(reverse);
         Assert.Equal(["0", "0"], [await bank.BalanceAsync(On(1, 1)), await bank.BalanceAsync(On(2, 1))]);
 
-        var before = await Task.WhenAll(bank.Shards.Select(s => s.HeadAsync(default).AsTask()));
+        var before = await Task.WhenAll(bank.Shards.Select(s => s.RunAsync(ReadHead.Instance, default).AsTask()));
         await bank.SubmitAsync(pay);
         await bank.SubmitAsync(reverse);
         await bank.SubmitAsync(Pay("t", null, (On(0, 0), On(1, 1), 99)));
 
-        Assert.Equal(before, await Task.WhenAll(bank.Shards.Select(s => s.HeadAsync(default).AsTask())));
+        Assert.Equal(before, await Task.WhenAll(bank.Shards.Select(s => s.RunAsync(ReadHead.Instance, default).AsTask())));
     }
 
     [Fact]
@@ -190,12 +190,12 @@ public class CrossShardTests
     {
         await using var bank = await StartAsync();
         await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1)));
-        var before = await Task.WhenAll(bank.Shards.Select(s => s.HeadAsync(default).AsTask()));
+        var before = await Task.WhenAll(bank.Shards.Select(s => s.RunAsync(ReadHead.Instance, default).AsTask()));
 
         var missing = await bank.SubmitAsync(Pay("t", null, (On(0, 0), On(1, 9), 1)));
 
         Assert.Equal(RefusalCode.AccountNotFound, Assert.IsType<CommandResult.Refused>(missing).Why.Code);
-        Assert.Equal(before, await Task.WhenAll(bank.Shards.Select(s => s.HeadAsync(default).AsTask())));
+        Assert.Equal(before, await Task.WhenAll(bank.Shards.Select(s => s.RunAsync(ReadHead.Instance, default).AsTask())));
     }
 
     [Fact]

@@ -190,7 +190,7 @@ public class GatheringTests
     {
         await using var bank = await StartGatheringAsync();
         bank.Shards[2].Before = _ => throw new OutcomeUnknownException("Lost.");
-        bank.Shards[2].BeforeQuestion = _ =>
+        bank.Shards[2].BeforeOperation = _ =>
             failsFacts ? throw new UnavailableException(UnavailableReason.NoQuorum, "Read-only.") : Task.CompletedTask;
 
         var said = await PayAsync(bank, Move("to", 0, 2), Move("from", 2, 0), Move("beside", 0, 1));
@@ -203,7 +203,7 @@ public class GatheringTests
     public async Task A_group_whose_lookups_hang_is_dissolved_and_frees_its_ids()
     {
         await using var bank = await StartGatheringAsync();
-        bank.Shards[2].BeforeQuestion = _ => new TaskCompletionSource().Task;
+        bank.Shards[2].BeforeOperation = _ => new TaskCompletionSource().Task;
         _ = PayAsync(bank, Move("to", 0, 2));
         var beside = PayAsync(bank, Move("beside", 0, 1), Overdraw("poor", 0, 0));
 
@@ -300,7 +300,7 @@ public class GatheringTests
     private static List<int> WatchGroups(ShardedBank bank)
     {
         var sizes = new List<int>();
-        bank.Shards[0].BeforeQuestion = question =>
+        bank.Shards[0].BeforeOperation = question =>
         {
             sizes.AddRange(question is FindStepFacts facts ? [facts.Transfers.Count] : []);
             return Task.CompletedTask;

@@ -62,7 +62,7 @@ public class IdRegisterTests
         await bank.SubmitAsync(Local("first", 0));
 
         // Only the first line's home has a newer term. So at the first try that line does not pay, and the second lacks the money.
-        var read = (await bank.Shards[0].SettingsAsync(default)).Single();
+        var read = (await bank.Shards[0].RunAsync(ListSettings.Instance, default)).Single();
         await bank.Shards[0].SubmitAsync([new ChangeSetting("ids", "2", read.Position)], default, default);
         var results = await bank.Ledger.SubmitAsync(
             BulkTransactions.ToBatch([Pay("in", null, (On(0, 0), On(1, 2), 5)), Pay("out", null, (On(1, 2), On(1, 3), 5))]), default);
@@ -167,5 +167,6 @@ public class IdRegisterTests
     private static IdRelease ReleaseOf(IdClaim claim) => new(claim.Term, claim.Number, NoHeights, [], IsTermOver: false);
 
     private static async Task<IEnumerable<string?>> TermsAsync(ShardedBank bank) =>
-        await Task.WhenAll(bank.Shards.Select(async shard => (await shard.SettingsAsync(default)).SingleOrDefault()?.Value));
+        await Task.WhenAll(
+            bank.Shards.Select(async shard => (await shard.RunAsync(ListSettings.Instance, default)).SingleOrDefault()?.Value));
 }

@@ -112,7 +112,8 @@ public class LegRuleTests
 
         // As if the router had crashed after the change, and another change had followed.
         var unfreezing = new ChangeAccount(Bob, 1) { Status = AccountStatus.Open };
-        await bank.Ledger.ShardOf(Bob).SubmitAsync([unfreezing, new ChangeAccount(Bob, 2) { Overdraft = new(new Amount(1)) }], default);
+        await bank.Ledger.ShardOf(Bob).SubmitAsync(
+            [unfreezing, new ChangeAccount(Bob, 2) { Overdraft = new(new Amount(1)) }], default, default);
         var retry = bank.SubmitAsync(unfreezing);
         await bank.Time.AdvanceUntilAsync(TimeSpan.FromMilliseconds(20), () => retry.IsCompleted);
 

@@ -81,13 +81,13 @@ public class PendingLegTests
     {
         await using var bank = await StartMarkedAsync();
         var home = bank.Shards[0];
-        var settings = await home.SettingsAsync(default);
+        var settings = await home.RunAsync(ListSettings.Instance, default);
 
         await RunAsync(bank, "freeze");
         Assert.Equal("new", Say(await bank.SubmitAsync(new ChangeAccount(Seller, null) { Status = AccountStatus.Open })));
 
-        Assert.Equal(settings, await home.SettingsAsync(default));
-        Assert.Equal($"{Seller} none", (await home.AskAsync(new FindSetting(FreezeNote.NameOf(Seller)), default))?.Value);
+        Assert.Equal(settings, await home.RunAsync(ListSettings.Instance, default));
+        Assert.Equal($"{Seller} none", (await home.RunAsync(new FindSetting(FreezeNote.NameOf(Seller)), default))?.Value);
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public class PendingLegTests
             await DecideAsync(bank, [.. some.Select(n => new PostPending(Order(2 * n), null))]);
         }
 
-        Assert.Null(await bank.Shards[0].AskAsync(new ListReservationChanges(1, 0, null), default));
+        Assert.Null(await bank.Shards[0].RunAsync(new ListReservationChanges(1, 0, null), default));
         Assert.Equal((5_500, 6_500), await TotalsAsync(bank));
     }
 
@@ -131,15 +131,15 @@ public class PendingLegTests
     public async Task A_participant_that_runs_out_of_memory_while_it_changes_marks_loads_its_state_again(bool isMarking)
     {
         await using var bank = await StartMarkedAsync();
-        var cursor = Assert.Single((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
-        ShardQuery<bool> change = isMarking
+        var cursor = Assert.Single((await bank.Shards[1].RunAsync(new FindLegs(0, []), default)).Cursors);
+        ShardOperation<bool> change = isMarking
             ? new MarkLegs(new FailingList<Hold>(), cursor.Position)
             : new UnmarkLegs(cursor, new ReservationChanges(new FailingList<TransactionId>(), cursor.Position, false, false));
 
-        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Shards[1].AskAsync(change, default));
+        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Shards[1].RunAsync(change, default));
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Empty((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
+        Assert.Empty((await bank.Shards[1].RunAsync(new FindLegs(0, []), default)).Cursors);
         Assert.Equal((0, 6_000), await TotalsAsync(bank));
     }
 
@@ -162,7 +162,7 @@ public class PendingLegTests
         await using var bank = await StartMarkedAsync();
         await DecideAsync(bank, Capture("part", Order(0), 3));
         LoseEveryCursor(bank);
-        bank.Shards[1].BeforeQuestion = question =>
+        bank.Shards[1].BeforeOperation = question =>
             question is ListLegs ? bank.Ledger.Across.Resolver.ResolveAsync(bank.Shards[1], Order(0)) : Task.CompletedTask;
 
         Assert.Equal((3, 5_997), await TotalsAsync(bank));
@@ -175,7 +175,7 @@ public class PendingLegTests
         await bank.SubmitAsync(Pay(Order(0).Value, default(PendingTerms), (Buyers[0], On(0, 1), 7)));
         await DecideAsync(bank, new PostPending(Order(0), null));
 
-        var changes = await bank.Shards[0].AskAsync(new ListReservationChanges(1, 0, null), default);
+        var changes = await bank.Shards[0].RunAsync(new ListReservationChanges(1, 0, null), default);
 
         Assert.Equal(0UL, changes!.Through);
     }
@@ -187,12 +187,12 @@ public class PendingLegTests
         var participant = bank.Shards[1];
         LoseEveryCursor(bank);
         var reads = 0;
-        participant.BeforeQuestion = async question =>
+        participant.BeforeOperation = async question =>
         {
             if (question is ListAccounts && ++reads == 4)
             {
-                var cursor = Assert.Single((await participant.AskAsync(new FindLegs(0, []), default)).Cursors);
-                await participant.AskAsync(new UnmarkLegs(cursor, null), default);
+                var cursor = Assert.Single((await participant.RunAsync(new FindLegs(0, []), default)).Cursors);
+                await participant.RunAsync(new UnmarkLegs(cursor, null), default);
             }
         };
 
@@ -205,13 +205,13 @@ public class PendingLegTests
     public async Task A_late_mark_hides_no_change_that_the_cursor_has_passed()
     {
         await using var bank = await StartMarkedAsync();
-        var hold = (await bank.Shards[1].FindHoldAsync(Order(0), default))!;
-        var pending = Assert.Single(await bank.Shards[0].DecisionsAsync(1, [hold], default));
-        var cursor = Assert.Single((await bank.Shards[1].AskAsync(new FindLegs(0, []), default)).Cursors);
+        var hold = (await bank.Shards[1].RunAsync(new FindHold(Order(0)), default))!;
+        var pending = Assert.Single(await bank.Shards[0].RunAsync(new FindDecisions(1, [hold]), default));
+        var cursor = Assert.Single((await bank.Shards[1].RunAsync(new FindLegs(0, []), default)).Cursors);
         await DecideAsync(bank, new PostPending(hold.Id, null));
         await bank.Ledger.Across.Reconciler.AdvanceAsync(bank.Shards[1], cursor, null, default);
 
-        await bank.Shards[1].AskAsync(new MarkLegs([hold], pending.AsOf), default);
+        await bank.Shards[1].RunAsync(new MarkLegs([hold], pending.AsOf), default);
 
         Assert.Equal((10, 5_990), await TotalsAsync(bank));
     }
@@ -221,7 +221,7 @@ public class PendingLegTests
     {
         await using var bank = await StartMarkedAsync();
         await bank.SubmitAsync(Pay("other", default(PendingTerms), (Buyers[0], On(1, 2), 7)));
-        bank.Shards[2].BeforeQuestion = _ => throw new UnavailableException(UnavailableReason.NoQuorum, "It is cut off.");
+        bank.Shards[2].BeforeOperation = _ => throw new UnavailableException(UnavailableReason.NoQuorum, "It is cut off.");
 
         var view = await bank.Ledger.AskAsync(new FindAccount(On(1, 2)), default);
 
@@ -233,13 +233,13 @@ public class PendingLegTests
     public async Task A_read_of_more_undecided_legs_than_it_lists_waits_for_their_timeout()
     {
         await using var bank = await StartAsync(Simulated.Time, new ShardOptions());
-        var asset = (await bank.Shards[1].AssetsAsync([Seller], default))[0]!.Value;
+        var asset = (await bank.Shards[1].RunAsync(new FindAssets([Seller]), default))[0]!.Value;
         IShard participant = bank.Shards[1];
         await participant.SubmitAsync(
             [
                 .. Enumerable.Range(0, LegReconciler.FewLegs + 1).Select(n => new PrepareTransaction(
                     Order(n), 0, 1, IsPending: true, new TransferList([new(Buyers[0], Seller, new Amount(1))]), new([asset]))),
-            ],
+            ], default,
             default);
 
         Assert.Equal((0, 0), await TotalsAsync(bank));
@@ -298,9 +298,9 @@ public class PendingLegTests
     public async Task A_participant_posts_no_part_before_the_previous_one()
     {
         await using var bank = await StartMarkedAsync();
-        var hold = (await bank.Shards[1].FindHoldAsync(Order(0), default))!;
+        var hold = (await bank.Shards[1].RunAsync(new FindHold(Order(0)), default))!;
         await DecideAsync(bank, Capture("first", hold.Id, 1), Capture("second", hold.Id, 2));
-        var second = Assert.Single(Assert.Single(await bank.Shards[0].DecisionsAsync(1, [hold], default)).LaterParts);
+        var second = Assert.Single(Assert.Single(await bank.Shards[0].RunAsync(new FindDecisions(1, [hold]), default)).LaterParts);
         var commit = new CommitHold(hold.Id, hold.Position, second.Decision, second.Posted!) { Part = second.Part };
 
         var early = Assert.Single(await bank.Shards[1].SubmitAsync([commit], default, default));
@@ -366,7 +366,7 @@ public class PendingLegTests
                 Assert.Equal("new", Say(await bank.SubmitAsync(new ChangeAccount(Seller, null) { Status = AccountStatus.Frozen })));
                 foreach (var home in Buyers.Select(ledger.ShardOf))
                 {
-                    Assert.NotNull(await home.AskAsync(new FindSetting(FreezeNote.NameOf(Seller)), default));
+                    Assert.NotNull(await home.RunAsync(new FindSetting(FreezeNote.NameOf(Seller)), default));
                 }
 
                 break;

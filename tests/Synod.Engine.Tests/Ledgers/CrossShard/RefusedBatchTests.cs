@@ -305,7 +305,8 @@ public class RefusedBatchTests
         async Task<int> EntriesAsync()
         {
             await bank.BalancesAsync(Wallets);
-            return (await Task.WhenAll(bank.Shards.Select(shard => shard.HeadAsync(default).AsTask()))).Sum(head => (int)head.Entries);
+            return (await Task.WhenAll(bank.Shards.Select(shard => shard.RunAsync(ReadHead.Instance, default).AsTask())))
+                .Sum(head => (int)head.Entries);
         }
     }
 }

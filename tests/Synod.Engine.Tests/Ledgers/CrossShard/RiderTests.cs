@@ -24,11 +24,11 @@ public class RiderTests
     {
         await using var bank = await StartAsync();
         await PayAsync(bank, "t");
-        var before = await bank.Shards[1].HeadAsync(default);
+        var before = await bank.Shards[1].RunAsync(ReadHead.Instance, default);
 
         Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("next", null, (On(1, 1), On(1, 2), 100))));
 
-        var after = await bank.Shards[1].HeadAsync(default);
+        var after = await bank.Shards[1].RunAsync(ReadHead.Instance, default);
         Assert.Equal((before.Seen.Height + 1, before.Entries + 2), (after.Seen.Height, after.Entries));
     }
 

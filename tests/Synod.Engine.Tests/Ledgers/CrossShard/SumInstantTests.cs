@@ -17,12 +17,12 @@ public class SumInstantTests
         await using var bank = await StartAsync();
         var (source, wallet, shop) = (On(0, 0), On(1, 1), On(2, 1));
         var asked = 0;
-        bank.Shards[1].BeforeQuestion = async question =>
+        bank.Shards[1].BeforeOperation = async question =>
         {
             // Shard 0 is added up before both payments, and shard 1 after them. The period's first pass only fills caches.
-            if (question is ShardQuery<ShardSums> && ++asked == (isPeriod ? 2 : 1))
+            if (question is ShardOperation<ShardSums> && ++asked == (isPeriod ? 2 : 1))
             {
-                await bank.Shards[0].ConfirmAsync(default);
+                await bank.Shards[0].RunAsync(ConfirmLeadership.Instance, default);
                 Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in", null, (source, wallet, 100))));
                 Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("out", null, (wallet, shop, 100))));
             }
@@ -38,14 +38,14 @@ public class SumInstantTests
     {
         await using var bank = await StartAsync();
         var shard = bank.Shards[0];
-        var size = await shard.AskAsync(new MeasureShard(Pause), default);
+        var size = await shard.RunAsync(new MeasureShard(Pause), default);
 
         var opening = shard.SubmitAsync([Opening("t")], default, default).AsTask();
-        await shard.ConfirmAsync(default);
-        await shard.ConfirmAsync(default);
+        await shard.RunAsync(ConfirmLeadership.Instance, default);
+        await shard.RunAsync(ConfirmLeadership.Instance, default);
 
         Assert.False(opening.IsCompleted);
-        Assert.Equal(size.Entries, (await shard.AskAsync(new SumIfUnchanged(EachAccount, size), default))?.Size);
+        Assert.Equal(size.Entries, (await shard.RunAsync(new SumIfUnchanged(EachAccount, size), default))?.Size);
         Assert.IsType<CommandResult.Done>(Assert.Single(await opening));
     }
 
@@ -54,17 +54,17 @@ public class SumInstantTests
     {
         await using var bank = await StartAsync();
         var shard = bank.Shards[0];
-        var size = await shard.AskAsync(new MeasureShard(Pause), default);
+        var size = await shard.RunAsync(new MeasureShard(Pause), default);
         var opening = shard.SubmitAsync([Opening("t")], default, default).AsTask();
 
         while (!opening.IsCompleted)
         {
-            await shard.ConfirmAsync(default);
+            await shard.RunAsync(ConfirmLeadership.Instance, default);
             bank.Time.Advance(TimeSpan.FromMilliseconds(1));
         }
 
         Assert.IsType<CommandResult.Done>(Assert.Single(await opening));
-        Assert.Null(await shard.AskAsync(new SumIfUnchanged(EachAccount, size), default));
+        Assert.Null(await shard.RunAsync(new SumIfUnchanged(EachAccount, size), default));
     }
 
     [Fact]
@@ -72,12 +72,12 @@ public class SumInstantTests
     {
         await using var bank = await StartAsync();
         var shard = bank.Shards[0];
-        var first = await shard.AskAsync(new MeasureShard(Pause), default);
-        var second = await shard.AskAsync(new MeasureShard(Pause), default);
+        var first = await shard.RunAsync(new MeasureShard(Pause), default);
+        var second = await shard.RunAsync(new MeasureShard(Pause), default);
         var opening = shard.SubmitAsync([Opening("t")], default, default).AsTask();
 
-        Assert.NotNull(await shard.AskAsync(new SumIfUnchanged(EachAccount, first), default));
-        Assert.NotNull(await shard.AskAsync(new SumIfUnchanged(EachAccount, second), default));
+        Assert.NotNull(await shard.RunAsync(new SumIfUnchanged(EachAccount, first), default));
+        Assert.NotNull(await shard.RunAsync(new SumIfUnchanged(EachAccount, second), default));
         await opening;
     }
 
@@ -86,7 +86,7 @@ public class SumInstantTests
     {
         await using var bank = await StartAsync();
         var pauses = new List<double>();
-        bank.Shards[0].BeforeQuestion = async question =>
+        bank.Shards[0].BeforeOperation = async question =>
         {
             if (question is MeasureShard { Pause: var pause })
             {
@@ -96,7 +96,7 @@ public class SumInstantTests
             {
                 // A slow link: the pause is over, and a block comes first.
                 bank.Time.Advance(TimeSpan.FromSeconds(3));
-                await bank.Shards[0].ConfirmAsync(default);
+                await bank.Shards[0].RunAsync(ConfirmLeadership.Instance, default);
                 await bank.Shards[0].SubmitAsync([Opening($"t{pauses.Count}")], default, default);
             }
         };

@@ -67,7 +67,7 @@ public class UnrecordedLegTests
 
         // Once the read asks without recording, both are posted between the responses of the two coordinator shards.
         var asked = 0;
-        bank.Shards[1].BeforeQuestion = question => Task.FromResult(asked = question is ListAccountLegs && asked == 0 ? 1 : asked);
+        bank.Shards[1].BeforeOperation = question => Task.FromResult(asked = question is ListAccountLegs && asked == 0 ? 1 : asked);
         Array.ForEach(homes, home => home.BeforeDecisions = async () =>
         {
             if (asked > 0 && ++asked == 3)

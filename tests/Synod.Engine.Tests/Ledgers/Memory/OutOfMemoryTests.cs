@@ -133,7 +133,8 @@ public sealed class OutOfMemoryTests
         await Simulated.RunUntilIdleAsync();
         var slow = new TaskCompletionSource();
         machine.Index.BeforeFind = ids => ids.Contains(TransactionId.Parse("first")) ? slow.Task : Task.CompletedTask;
-        var reading = server.Shards.Last().FindTransactionAsync(TransactionId.Parse("first"), ReadConsistency.Local, default).AsTask();
+        var reading = server.Shards.Last()
+            .RunAsync(new FindShardTransaction(TransactionId.Parse("first"), ReadConsistency.Local), default).AsTask();
 
         await FillAsync(server);
         slow.SetResult();

@@ -138,7 +138,7 @@ public sealed class StateMemoryTests
         Assert.Equal(share, server.StateMemory.Share);
         await FillAsync(server, "accounts");
         var rule = new ChartRule("*") { Asset = Asset.Parse("USD/2") };
-        await server.Shards.Single(shard => shard.Key == BankShard).SubmitAsync([new SetChart(Chart.Create(1, [rule])!)], default);
+        await server.Shards.Single(shard => shard.Key == BankShard).SubmitAsync([new SetChart(Chart.Create(1, [rule])!)], default, default);
         AssertFull(await server.SubmitOneAsync(Pay("opening", "world", "a-newcomer", 1)));
     }
 

@@ -47,9 +47,9 @@ public class LedgerListTests
         var server = await machine.StartAsync();
         var names = Enumerable.Range(1_000, 900).Select(i => LedgerName.Parse($"t-{i}")).ToArray();
         var directory = server.Shards.First();
-        await directory.SubmitAsync([.. names.Select(name => new CreateLedger(name, 1))], default);
-        await directory.SubmitAsync([.. names[..600].Select(name => new ChangeLedgerState(name, LedgerState.Sealed, 1))], default);
-        await directory.SubmitAsync([.. names[..300].Select(name => new ChangeLedgerState(name, LedgerState.Ending, 2))], default);
+        await directory.SubmitAsync([.. names.Select(name => new CreateLedger(name, 1))], default, default);
+        await directory.SubmitAsync([.. names[..600].Select(name => new ChangeLedgerState(name, LedgerState.Sealed, 1))], default, default);
+        await directory.SubmitAsync([.. names[..300].Select(name => new ChangeLedgerState(name, LedgerState.Ending, 2))], default, default);
         var all = await server.Deletions.ListAsync(default);
 
         foreach (var query in
@@ -72,14 +72,15 @@ public class LedgerListTests
     {
         await using var machine = new Machine { Options = new() { SnapshotEveryEntries = 1 } };
         var directory = (await machine.StartAsync()).Shards.First();
-        await directory.SubmitAsync([.. Enumerable.Range(0, 640).Select(i => new CreateLedger(LedgerName.Parse($"t-{i}"), 1))], default);
+        await directory.SubmitAsync(
+            [.. Enumerable.Range(0, 640).Select(i => new CreateLedger(LedgerName.Parse($"t-{i}"), 1))], default, default);
         await Simulated.RunUntilIdleAsync();
         var snapshots = 0;
         machine.Index.BeforeSnapshot = (_, _) => Task.FromResult(++snapshots);
 
         for (var i = 0; i < 30; i++)
         {
-            await directory.SubmitAsync([new CreateLedger(LedgerName.Parse($"u-{i}"), 1)], default);
+            await directory.SubmitAsync([new CreateLedger(LedgerName.Parse($"u-{i}"), 1)], default, default);
             await Simulated.RunUntilIdleAsync();
         }
 

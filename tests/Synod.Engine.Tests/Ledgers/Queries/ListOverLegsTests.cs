@@ -14,7 +14,7 @@ public class ListOverLegsTests
     public async Task A_participant_stops_soon_after_the_end_of_the_page(bool isByDate)
     {
         await using var bank = await StartWithPaymentsAsync(inABatch: 10);
-        var newest = (await bank.Shards[1].HeadAsync(default)).Entries;
+        var newest = (await bank.Shards[1].RunAsync(ReadHead.Instance, default)).Entries;
         var ends = new List<ChainPlace?>();
         bank.Shards[1].Altered = answer =>
         {

@@ -132,7 +132,8 @@ public class PastTests
         Assert.True(refused.IsDate);
 
         async Task<ulong[]> HeightsAsync() =>
-            [.. (await Task.WhenAll(bank.Shards.Select(shard => shard.HeadAsync(default).AsTask()))).Select(head => head.Seen.Height)];
+            [.. (await Task.WhenAll(bank.Shards.Select(shard => shard.RunAsync(ReadHead.Instance, default).AsTask())))
+                .Select(head => head.Seen.Height)];
     }
 
     [Theory]

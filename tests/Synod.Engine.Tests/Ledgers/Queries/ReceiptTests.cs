@@ -102,7 +102,7 @@ public class ReceiptTests
         foreach (var of in Enum.GetValues<ReceiptOf>())
         {
             var text = await bank.Ledger.AskAsync(new FindReceipt(Id, of), default);
-            Assert.Equal(await bank.Shards[1].AskAsync(new FindReceipt(Id, of), default), text);
+            Assert.Equal(await bank.Shards[1].RunAsync(new FindReceipt(Id, of), default), text);
             Assert.Single(ReceiptBundle.Parse(text!).Parts);
         }
 
@@ -116,7 +116,7 @@ public class ReceiptTests
         await using var bank = await StartAsync();
         await bank.Ledger.SubmitAsync([.. Enumerable.Range(0, Postings).Select(i => Pay($"t{i}", null, (On(0, 0), On(0, 1), 1)))], default);
         var requests = 0;
-        bank.Shards[0].BeforeQuestion = _ => Task.FromResult(requests++);
+        bank.Shards[0].BeforeOperation = _ => Task.FromResult(requests++);
 
         var proof = await bank.Ledger.AskAsync(new ProveBalance(On(0, 1), 0), default);
 
@@ -125,7 +125,7 @@ public class ReceiptTests
         Assert.Equal(Postings + 2, parts.Count);
         foreach (var part in parts)
         {
-            Assert.Equal(await bank.Shards[0].AskAsync(new FindEntryReceipt(part.Index), default), part.ToString());
+            Assert.Equal(await bank.Shards[0].RunAsync(new FindEntryReceipt(part.Index), default), part.ToString());
         }
     }
 
@@ -134,7 +134,7 @@ public class ReceiptTests
     {
         await using var bank = await StartAsync();
 
-        Assert.Equal(2, (await bank.Shards[0].AskAsync(new FindEntryReceipts([0, 1, 1_000_000, 2]), default)).Length);
+        Assert.Equal(2, (await bank.Shards[0].RunAsync(new FindEntryReceipts([0, 1, 1_000_000, 2]), default)).Length);
         await Assert.ThrowsAsync<CorruptRecordException>(() => FindEntryReceipts.OfChosenAsync(bank.Shards[0], [1_000_000], default));
     }
 
@@ -148,7 +148,7 @@ public class ReceiptTests
         var payments = Enumerable.Range(0, Postings).Select(i => Pay($"t{i}", null, transfers));
         Assert.All(await bank.Ledger.SubmitAsync([.. payments], default), result => Assert.IsType<CommandResult.Done>(result));
         var (receipts, atOnce, most) = (0, 0, 0);
-        bank.Shards[0].BeforeQuestion = async question =>
+        bank.Shards[0].BeforeOperation = async question =>
         {
             Interlocked.Add(ref receipts, (question as FindEntryReceipts)?.Positions.Length ?? 0);
             if (question is ReadStatement { Place: > 750 })

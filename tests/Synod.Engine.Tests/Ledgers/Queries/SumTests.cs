@@ -100,13 +100,13 @@ public class SumTests
 
         // A read waits until the legs are posted.
         Assert.Equal("10", await bank.BalanceAsync(ShardedBank.On(1, 1)));
-        var heads = await Task.WhenAll(bank.Shards.Select(shard => shard.HeadAsync(default).AsTask()));
+        var heads = await Task.WhenAll(bank.Shards.Select(shard => shard.RunAsync(ReadHead.Instance, default).AsTask()));
         var sizes = heads.Select(head => head.Entries).ToArray();
-        Assert.Empty(await bank.Shards[1].AskAsync(new FindCutLegs(sizes), default));
+        Assert.Empty(await bank.Shards[1].RunAsync(new FindCutLegs(sizes), default));
 
         // A cut before the home's last decision separates the last leg from its decision.
-        sizes[0] = (await bank.Shards[1].AskAsync(new FindCutLegs([0, sizes[1], 0]), default)).Max(leg => leg.Decision);
-        Assert.Equal(sizes[0], Assert.Single(await bank.Shards[1].AskAsync(new FindCutLegs(sizes, From: 0), default)).Decision);
+        sizes[0] = (await bank.Shards[1].RunAsync(new FindCutLegs([0, sizes[1], 0]), default)).Max(leg => leg.Decision);
+        Assert.Equal(sizes[0], Assert.Single(await bank.Shards[1].RunAsync(new FindCutLegs(sizes, From: 0), default)).Decision);
     }
 
     [Theory]

@@ -39,7 +39,7 @@ public class IndexClosingTests
         await server.SubmitOneAsync(Pay("t-1", "world", "a", 1));
         var slow = new TaskCompletionSource();
         machine.Index.BeforeFind = _ => slow.Task;
-        var read = server.Shards.Last().KnownAmongAsync([TransactionId.Parse("t-1")], 0, default).AsTask();
+        var read = server.Shards.Last().RunAsync(new FindKnownIds([TransactionId.Parse("t-1")], 0), default).AsTask();
 
         var drained = server.DrainAsync();
         await Simulated.RunUntilIdleAsync();

@@ -114,10 +114,10 @@ public class ShardStandbyTests
 
         using var end = new CancellationTokenSource();
         var next = Lead(machine, follower);
-        var loop = next.RunAsync(end.Token);
+        var loop = next.RunLoopAsync(end.Token);
         var recovery = await next.Recovered;
-        var again = await next.SubmitAsync([Pay("t1", "world", "a", 1), Pay("t3", "world", "a", 4)], default);
-        var account = await next.AskAsync(new FindAccount(AccountId.Parse("a")), default);
+        var again = await next.SubmitAsync([Pay("t1", "world", "a", 1), Pay("t3", "world", "a", 4)], default, default);
+        var account = await next.RunAsync(new FindAccount(AccountId.Parse("a")), default);
         end.Cancel();
         await loop;
 
@@ -318,7 +318,7 @@ public class ShardStandbyTests
         machine.Stores[0].Forget(BankShard, new Slot(2));
 
         var next = Lead(machine, follower);
-        await next.RunAsync(default);
+        await next.RunLoopAsync(default);
 
         var stopped = await Assert.ThrowsAsync<UnavailableException>(() => next.Recovered);
         Assert.Equal(UnavailableReason.Stopped, stopped.Reason);
@@ -339,10 +339,10 @@ public class ShardStandbyTests
 
         using var end = new CancellationTokenSource();
         var next = Lead(machine, follower);
-        var loop = next.RunAsync(end.Token);
+        var loop = next.RunLoopAsync(end.Token);
         await next.Recovered;
         Assert.True(Assert.IsType<CommandResult.Done>(Assert.Single(
-            await next.SubmitAsync([Pay("t1", "world", "a", 1)], default))).IsRepeat);
+            await next.SubmitAsync([Pay("t1", "world", "a", 1)], default, default))).IsRepeat);
         end.Cancel();
         await loop;
     }

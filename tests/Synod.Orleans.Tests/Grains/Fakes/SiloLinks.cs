@@ -11,7 +11,8 @@ internal sealed class SiloLinks : IDisposable
     private readonly CancellationTokenSource _end = new();
     private volatile Func<string, SiloAddress, SiloAddress, bool> _isLost = (_, _, _) => false;
 
-    /// <summary>From now on, loses the calls that a predicate selects by their method's name, their sender and their receiver.</summary>
+    /// <summary>From now on, loses the calls that a predicate selects by their name, their sender and their receiver.</summary>
+    /// <seealso cref="ShardGrainCalls.NameOf"/>
     public void Lose(Func<string, SiloAddress, SiloAddress, bool> isLost) => _isLost = isLost;
 
     public void AddTo(ISiloBuilder silo)
@@ -37,7 +38,7 @@ internal sealed class SiloLinks : IDisposable
         // Orleans' own calls pass, so it declares no silo dead.
         public Task Invoke(IIncomingGrainCallContext context) =>
             context.InterfaceMethod.DeclaringType?.Assembly == typeof(IShardGrain).Assembly
-            && RequestContext.Get(Sender) is SiloAddress sender && links._isLost(context.InterfaceMethod.Name, sender, here)
+            && RequestContext.Get(Sender) is SiloAddress sender && links._isLost(ShardGrainCalls.NameOf(context), sender, here)
                 ? new TaskCompletionSource().Task.WaitAsync(links._end.Token)
                 : context.Invoke();
     }

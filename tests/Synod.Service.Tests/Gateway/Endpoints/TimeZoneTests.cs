@@ -23,7 +23,7 @@ public class TimeZoneTests
 
         await ledgers.Service.CreateLedgerAsync(Creation with { TimeZone = typed }, default);
 
-        var repeat = await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { Shards = 2 }], default);
+        var repeat = await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { Shards = 2 }], default, default);
         Assert.EndsWith($"the time zone {exact}.", Assert.IsType<CommandResult.Refused>(repeat[0]).Why.Detail, StringComparison.Ordinal);
     }
 
@@ -48,7 +48,7 @@ public class TimeZoneTests
     {
         await using var ledgers = await RealLedgers.StartAsync();
         await using var host = await GatewayHost.StartAsync(service: ledgers.Service);
-        await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { TimeZone = "Mars/Utopia" }], default);
+        await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { TimeZone = "Mars/Utopia" }], default, default);
 
         var closed = await host.PutAsync(Shop + "/closed", """{"before":"2025-02"}""");
 
@@ -64,7 +64,7 @@ public class TimeZoneTests
     {
         await using var ledgers = await RealLedgers.StartAsync();
         await using var host = await GatewayHost.StartAsync(service: ledgers.Service);
-        await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { TimeZone = stored }], default);
+        await ledgers.ShardOf(LedgerName.Directory).SubmitAsync([Creation with { TimeZone = stored }], default, default);
 
         var closed = await host.PutAsync(Shop + "/closed", """{"before":"2025-02"}""");
 

@@ -99,7 +99,7 @@ public sealed partial class FailingWebhookTests
         var created = await EntriesAsync();
         var progress = $$"""{"created":{{created}},"next":[2],"failingSince":"2026-01-01T00:00:00Z","problem":"No.","isDead":true}""";
         await Shard.SubmitAsync(
-            [new ChangeSetting("webhooks/old", old, null), new ChangeSetting("webhooks/old/progress", progress, null)], default);
+            [new ChangeSetting("webhooks/old", old, null), new ChangeSetting("webhooks/old/progress", progress, null)], default, default);
 
         var state = (await Webhooks.FindAsync(Bank, "old", default))!;
 

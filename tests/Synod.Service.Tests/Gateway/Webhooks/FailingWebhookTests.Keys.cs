@@ -1,3 +1,4 @@
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Simulation;
 using Synod.Storage.Memory;
@@ -41,7 +42,7 @@ public sealed partial class FailingWebhookTests
     [SimulatedFact]
     public async Task An_encrypted_URL_is_unreadable_under_the_name_of_another_webhook()
     {
-        var definition = (await Shard.SettingsAsync(default)).Single(setting => setting.Name == "webhooks/orders");
+        var definition = (await Shard.RunAsync(ListSettings.Instance, default)).Single(setting => setting.Name == "webhooks/orders");
 
         await Shard.SubmitAsync([new ChangeSetting("webhooks/copy", definition.Value, null)], default);
 

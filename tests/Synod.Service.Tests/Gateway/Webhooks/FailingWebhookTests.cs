@@ -229,7 +229,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
     public async Task New_webhooks_send_cloud_events_and_old_ones_what_their_receivers_know()
     {
         const string old = """{"url":"https://old.example","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
-        await Shard.SubmitAsync([new ChangeSetting("webhooks/old", old, null)], default);
+        await Shard.SubmitAsync([new ChangeSetting("webhooks/old", old, null)], default, default);
 
         _ = Send((await Webhooks.ReplayAsync(Bank, "orders", [], default))!);
         _ = Send((await Webhooks.FindAsync(Bank, "old", default))!);

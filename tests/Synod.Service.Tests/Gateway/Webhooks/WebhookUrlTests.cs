@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Hosts;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 using Synod.Engine.Votes;
 using Synod.Hosting;
 using Synod.Ledger;
@@ -65,12 +66,12 @@ public sealed class WebhookUrlTests : IDisposable
         await using var ledgers = await StartAsync();
         await using var host = await GatewayHost.StartAsync(service: ledgers, sendsWebhooks: false);
         var shard = ledgers.Shards.Single(one => one.Key.Ledger == Bank);
-        await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default);
+        await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default, default);
 
         (await host.PutAsync(Hooks + "/old", """{"url":"https://old.example"}""")).EnsureSuccessStatusCode();
         (await host.PostAsync(Hooks + "/old/secret")).EnsureSuccessStatusCode();
 
-        var changes = (await shard.SettingsAsync(default)).Single(one => one.Name == "webhooks/old/changes");
+        var changes = (await shard.RunAsync(ListSettings.Instance, default)).Single(one => one.Name == "webhooks/old/changes");
         Assert.DoesNotContain("old.example", changes.Value, StringComparison.Ordinal);
         Assert.Equal("https://old.example", (await ledgers.Webhooks.FindAsync(Bank, "old", default))!.Webhook.Url);
     }
@@ -84,7 +85,7 @@ public sealed class WebhookUrlTests : IDisposable
         await using (var original = await StartAsync())
         {
             var shard = original.Shards.Single(one => one.Key.Ledger == Bank);
-            await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default);
+            await shard.SubmitAsync([new ChangeSetting("webhooks/old", Old, null)], default, default);
         }
 
         new SigningKeyEditor(_scratch["new.key"]).ReplaceLost([_store.Signer.PublicKey]);
@@ -130,7 +131,7 @@ public sealed class WebhookUrlTests : IDisposable
         await using var ledgers = await StartAsync();
         var definition = $$"""{"encryptedUrl":"{{Stored}}","prefix":"","kinds":null,"receipts":false,"from":[0]}""";
         var shard = ledgers.Shards.Single(one => one.Key.Ledger == Bank);
-        await shard.SubmitAsync([new ChangeSetting("webhooks/a", definition, null)], default);
+        await shard.SubmitAsync([new ChangeSetting("webhooks/a", definition, null)], default, default);
 
         var state = await new SharedLedgers(ledgers, new FixedSecret()).Webhooks.FindAsync(Bank, "a", default);
 

@@ -22,17 +22,18 @@ internal sealed class MovingShard(ShardKey key, Func<LedgerName, CancellationTok
     public async ValueTask<(ulong Slot, Hash256? Hash)> MoveAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
         var ledger = await findAsync(key.Ledger, cancellationToken);
-        return await ledger.Shards[key.Number].AskAsync(new MoveShard(plan.Revision, plan.Set + 1), cancellationToken);
+        return await ledger.Shards[key.Number].RunAsync(new MoveShard(plan.Revision, plan.Set + 1), cancellationToken);
     }
 }
 
 /// <summary>The query that runs <see cref="IMovingChain.MoveAsync"/> on a shard's leader.</summary>
 /// <param name="Revision">The revision of the <see cref="AcceptorPlan"/> that describes the change.</param>
 /// <param name="Set">The number of the set of acceptors that the change leads to.</param>
-internal sealed record MoveShard(int Revision, int Set) : ShardQuery<(ulong Slot, Hash256 Hash)>
+[WireName("move-shard")]
+internal sealed record MoveShard([Field(1)] int Revision, [Field(2)] int Set) : ShardOperation<(ulong Slot, Hash256 Hash)>
 {
     public override bool IsUse => false;
 
-    internal override ValueTask<(ulong Slot, Hash256 Hash)> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<(ulong Slot, Hash256 Hash)> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
         shard.MoveAsync(Revision, Set, cancellationToken);
 }

@@ -125,7 +125,7 @@ internal static class AmbiguityGuard
         foreach (var ofShard in read.Distinct().GroupBy(ledger.ShardOf))
         {
             AccountId[] ids = [.. ofShard];
-            found.UnionWith(await ofShard.Key.AskAsync(new FindDebitNormal(ids), cancellationToken));
+            found.UnionWith(await ofShard.Key.RunAsync(new FindDebitNormal(ids), cancellationToken));
         }
 
         return found;

@@ -382,9 +382,10 @@ internal sealed partial class Fencing(
 }
 
 /// <summary>A query for a shard's current verifier key, which is read after leadership is confirmed.</summary>
-internal sealed record ConfirmKey : ShardQuery<string>
+[WireName("confirm-key")]
+internal sealed record ConfirmKey : ShardOperation<string>
 {
-    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var signer = shard.Read(state => state.Signers.Newest!);

@@ -76,7 +76,7 @@ public sealed partial class LedgerDeletions
             var ledger = await ApplyToShardsAsync(name, step, cancellationToken);
             if (step.HasEnded)
             {
-                var ends = await Task.WhenAll(ledger.Shards.Select(one => one.AskAsync(new ReadShardEnd(), cancellationToken).AsTask()));
+                var ends = await Task.WhenAll(ledger.Shards.Select(one => one.RunAsync(new ReadShardEnd(), cancellationToken).AsTask()));
                 var tombstone = new ChangeLedgerState(name, LedgerState.Deleted, step.Step + 1)
                 {
                     Ends = new([.. ends.Select(end => new ShardEnd(end.Origin, BlockHeader.Decode(end.Header)))]),
@@ -93,7 +93,7 @@ public sealed partial class LedgerDeletions
     /// <summary>Records a deletion step in the ledger directory. Returns false if a concurrent step was recorded first.</summary>
     internal async Task<bool> TryWriteAsync(ChangeLedgerState step, CancellationToken cancellationToken)
     {
-        var result = (await _directory.SubmitAsync([step], cancellationToken))[0];
+        var result = (await _directory.SubmitAsync([step], default, cancellationToken))[0];
         if (result is CommandResult.Done { IsRepeat: false })
         {
             LogStateChanged(_ports!.Log, step.Name, step.State);
@@ -210,7 +210,7 @@ public sealed partial class LedgerDeletions
     // The shards are sealed, so no transaction is scheduled after this check.
     private static async Task RequireNothingScheduledAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        var counts = await Task.WhenAll(ledger.Shards.Select(shard => shard.AskAsync(new CountScheduled(), cancellationToken).AsTask()));
+        var counts = await Task.WhenAll(ledger.Shards.Select(shard => shard.RunAsync(new CountScheduled(), cancellationToken).AsTask()));
         if (counts.Sum() is > 0 and var open)
         {
             throw Conflict(
@@ -226,7 +226,7 @@ public sealed partial class LedgerDeletions
         await Task.WhenAll(ledger.Shards.Select(async shard =>
         {
             // A shard that has written its last block fails all commands as Deleted, which counts as success here.
-            var result = (await shard.SubmitAsync([new ChangeShardState(step.State, step.Step)], cancellationToken))[0];
+            var result = (await shard.SubmitAsync([new ChangeShardState(step.State, step.Step)], default, cancellationToken))[0];
             return result is CommandResult.Failed { Why: UnavailableException { Reason: UnavailableReason.Deleted } } || IsDone(result);
         }));
         return ledger;

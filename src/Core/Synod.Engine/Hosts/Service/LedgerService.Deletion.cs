@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
 namespace Synod.Engine.Hosts;
 
@@ -46,8 +47,8 @@ public abstract partial class LedgerService
     /// <summary>Returns all ledgers, including deleted ones, after confirming the leader of the ledger directory.</summary>
     internal ValueTask<IReadOnlyList<LedgerInfo>> ListAllAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
     {
-        await Directory.ConfirmAsync(cancellationToken);
-        return await Directory.LedgersAsync(cancellationToken);
+        await Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
     });
 
     /// <summary>Remembers that a ledger is deleted, so that this process refuses further requests for it.</summary>

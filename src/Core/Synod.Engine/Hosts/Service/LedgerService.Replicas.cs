@@ -38,7 +38,7 @@ public abstract partial class LedgerService
         LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) => AnswerAsync<IReadOnlyList<KnownFollower>>(async () =>
     {
         var found = await FindAsync(ledger, cancellationToken);
-        var own = await found.Shards[0].SettingsAsync(cancellationToken);
+        var own = await found.Shards[0].RunAsync(ListSettings.Instance, cancellationToken);
         var noting = RegistryLedger;
         var ofAll = noting is null ? [] : NotesOfAll(await ReadListOrCopyAsync(noting, cancellationToken));
         return list.SelectFrom(own.Concat(ofAll), found.Time.GetUtcNow());
@@ -59,7 +59,7 @@ public abstract partial class LedgerService
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
         if ((RegistryLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
-            || await Directory.AskAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
+            || await Directory.RunAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
         {
             return;
         }
@@ -71,7 +71,7 @@ public abstract partial class LedgerService
         Setting[] notes = [.. NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)), .. ofOldest];
         var there = await ReadSettingsAsync(next, cancellationToken);
         Command[] copies = [.. notes.ExceptBy(there.Select(one => one.Name), one => one.Name).Select(CopyOf)];
-        var results = copies is [] ? [] : await (await FirstShardOfAsync(next)).SubmitAsync(copies, cancellationToken);
+        var results = copies is [] ? [] : await (await FirstShardOfAsync(next)).SubmitAsync(copies, default, cancellationToken);
 
         // Only failures count. A refusal means that the read replica has meanwhile registered in the next ledger itself.
         if (results.OfType<CommandResult.Failed>().FirstOrDefault() is { } failed)
@@ -84,11 +84,11 @@ public abstract partial class LedgerService
 
     /// <summary>Returns the verifier key of the ledger directory (the list of ledgers), read after its leader is confirmed.</summary>
     internal async Task<VerifierKey> ConfirmKeyAsync(CancellationToken cancellationToken) =>
-        VerifierKey.Parse(await Directory.AskAsync(new ConfirmKey(), cancellationToken));
+        VerifierKey.Parse(await Directory.RunAsync(new ConfirmKey(), cancellationToken));
 
     /// <summary>Reads a ledger's configuration entries from its first shard.</summary>
     internal async Task<IReadOnlyList<Setting>> ReadSettingsAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
-        await (await FirstShardOfAsync(ledger)).SettingsAsync(cancellationToken);
+        await (await FirstShardOfAsync(ledger)).RunAsync(ListSettings.Instance, cancellationToken);
 
     /// <summary>
     /// Sets a configuration entry in every ledger except those of a consortium. If ledgers sleep, it sets the entry only in the oldest
@@ -97,13 +97,13 @@ public abstract partial class LedgerService
     /// <returns>False if any ledger did not store the entry.</returns>
     internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
     {
-        var ledgers = RegistryLedger is { } noting ? [noting] : (await Directory.LedgersAsync(cancellationToken))
+        var ledgers = RegistryLedger is { } noting ? [noting] : (await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken))
             .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
         var results = await Task.WhenAll(ledgers.Select(async ledger =>
         {
             var before = (await ReadSettingsAsync(ledger, cancellationToken)).FirstOrDefault(setting => setting.Name == name);
             return await (await FirstShardOfAsync(ledger))
-                .SubmitAsync([new ChangeSetting(name, value, before?.Position)], cancellationToken);
+                .SubmitAsync([new ChangeSetting(name, value, before?.Position)], default, cancellationToken);
         }));
         return results.All(result => result is [CommandResult.Done]);
     }
@@ -135,7 +135,7 @@ public abstract partial class LedgerService
     private async Task<Setting[]> ReadNotesOfOldestAsync(LedgerName without, CancellationToken cancellationToken)
     {
         LedgerName? ended = null;
-        while (await Directory.AskAsync(new FindOldest(without), cancellationToken) is { } oldest && oldest.Name != ended)
+        while (await Directory.RunAsync(new FindOldest(without), cancellationToken) is { } oldest && oldest.Name != ended)
         {
             try
             {
@@ -159,9 +159,10 @@ public abstract partial class LedgerService
 /// A query to the ledger directory for the ledger that will be <see cref="LedgerCensus.OldestOpen"/> once <c>Without</c> is purged. It is
 /// read after leadership is confirmed.
 /// </summary>
-internal sealed record FindOldest(LedgerName Without) : ShardQuery<LedgerInfo?>
+[WireName("find-oldest")]
+internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperation<LedgerInfo?>
 {
-    internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault(ledger => ledger.Name != Without));
@@ -173,9 +174,10 @@ internal sealed record FindOldest(LedgerName Without) : ShardQuery<LedgerInfo?>
 /// one by age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is
 /// read after leadership is confirmed.
 /// </summary>
-internal sealed record FindHeir(LedgerName Ledger) : ShardQuery<LedgerInfo?>
+[WireName("find-heir")]
+internal sealed record FindHeir([Field(1)] LedgerName Ledger) : ShardOperation<LedgerInfo?>
 {
-    internal override async ValueTask<LedgerInfo?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => LedgerCensus.OpenByAge(state).Zip(LedgerCensus.OpenByAge(state).Skip(1))

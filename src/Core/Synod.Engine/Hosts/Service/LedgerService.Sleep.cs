@@ -123,7 +123,7 @@ public abstract partial class LedgerService
     {
         if (Alarms is not { } watch)
         {
-            return await Directory.LedgersAsync(cancellationToken);
+            return await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
         }
 
         // The leaders' reports miss the shards of a slow silo, and shards that are still waking. Find those by their alarms: a ledger has a
@@ -133,6 +133,6 @@ public abstract partial class LedgerService
         var awake = (await ListLedAsync()).Select(shard => shard.Key.Ledger)
             .Union(armed.Select(alarm => alarm.Ledger))
             .Union(Census?.AlwaysAwake.Select(ledger => ledger.Name) ?? []);
-        return await Directory.AskAsync(new ListLedgers(int.MaxValue, Among: [.. awake]), cancellationToken);
+        return await Directory.RunAsync(new ListLedgers(int.MaxValue, Among: [.. awake]), cancellationToken);
     }
 }

@@ -78,7 +78,7 @@ public abstract partial class LedgerService : ILedgerService
         cancellationToken =>
         {
             ThrowIfUnavailable();
-            return Directory.LedgersAsync(cancellationToken);
+            return Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
         },
         () => LedHere,
         SendsEventsOf,
@@ -138,15 +138,15 @@ public abstract partial class LedgerService : ILedgerService
     public ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
         AnswerAsync(async () =>
         {
-            await Directory.ConfirmAsync(cancellationToken);
-            var found = await Directory.AskAsync(query, cancellationToken);
+            await Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+            var found = await Directory.RunAsync(query, cancellationToken);
             if (query.States is not null || Kept is not { Count: > 0 } kept)
             {
                 return found;
             }
 
             var ofKept = query with { States = ListLedgers.AllStates, Among = [.. kept.Intersect(query.Among ?? kept)] };
-            return found.UnionBy(await Directory.AskAsync(ofKept, cancellationToken), one => one.Name)
+            return found.UnionBy(await Directory.RunAsync(ofKept, cancellationToken), one => one.Name)
                 .OrderBy(one => one.Name.Value, StringComparer.Ordinal).Take(query.Limit).ToArray();
         });
 
@@ -179,7 +179,7 @@ public abstract partial class LedgerService : ILedgerService
         var ledgers = await ListAwakeAsync(cancellationToken);
         var read = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(ReadClocksAsync)).WaitAsync(cancellationToken);
         var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(Directory)).ToArray();
-        var steps = await Task.WhenAll(clocks.Select(clock => clock.Shard.AcceptClockAsync(cancellationToken).AsTask()));
+        var steps = await Task.WhenAll(clocks.Select(clock => clock.Shard.RunAsync(AcceptClock.Instance, cancellationToken).AsTask()));
         return clocks.Select(clock => clock.Behind).Where(behind => behind > ShardClock.Tolerance).Concat(steps).Max();
 
         async Task<(IShard Shard, TimeSpan Behind)[]> ReadClocksAsync(LedgerInfo ledger)
@@ -198,7 +198,7 @@ public abstract partial class LedgerService : ILedgerService
         }
 
         async Task<(IShard Shard, TimeSpan Behind)> ReadClockAsync(IShard shard) =>
-            (shard, -(await shard.HeadAsync(cancellationToken)).AheadOfClock);
+            (shard, -(await shard.RunAsync(ReadHead.Instance, cancellationToken)).AheadOfClock);
     });
 
     /// <inheritdoc/>
@@ -269,7 +269,7 @@ public abstract partial class LedgerService : ILedgerService
 
     private async Task<LedgerCreation> CreateAndOpenAsync(CreateLedger ledger)
     {
-        var results = await Directory.SubmitAsync([ledger], CancellationToken.None);
+        var results = await Directory.SubmitAsync([ledger], default, CancellationToken.None);
         if (results[0] is not CommandResult.Done)
         {
             return new LedgerCreation(null, results[0]);
@@ -295,13 +295,13 @@ public abstract partial class LedgerService : ILedgerService
     // up only when it is asked to confirm its leadership.
     private async ValueTask<LedgerInfo> ReadCreatedAsync(LedgerName name)
     {
-        if (await Directory.FindListedAsync(name, CancellationToken.None) is { } listed)
+        if (await Directory.RunAsync(new FindLedger(name), CancellationToken.None) is { } listed)
         {
             return listed;
         }
 
-        await Directory.ConfirmAsync(CancellationToken.None);
-        return await Directory.FindListedAsync(name, CancellationToken.None)
+        await Directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+        return await Directory.RunAsync(new FindLedger(name), CancellationToken.None)
             ?? throw new UnavailableException(UnavailableReason.Starting, "The list of ledgers does not have it yet.");
     }
 
@@ -343,8 +343,8 @@ public abstract partial class LedgerService : ILedgerService
         }
 
         // Another process may have created it, so "no such ledger" counts only after leadership is confirmed.
-        await Directory.ConfirmAsync(cancellationToken);
-        return await Directory.FindListedAsync(name, cancellationToken) is not { } info ? null
+        await Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await Directory.RunAsync(new FindLedger(name), cancellationToken) is not { } info ? null
             : info.IsDeleted ? throw new LedgerNotFoundException(name.Value, isDeleted: true)
             : await OpenAsync(info);
     }

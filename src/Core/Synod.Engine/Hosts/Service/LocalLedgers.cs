@@ -169,7 +169,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _loops.Enqueue(Run(_directory, _drained.Token));
         await _directory.Recovered.WaitAsync(cancellationToken);
         var sleep = await PrepareSleepAsync(cancellationToken);
-        var ledgers = LetsLedgersSleep ? Census.AlwaysAwake : await _directory.LedgersAsync(cancellationToken);
+        var ledgers = LetsLedgersSleep ? Census.AlwaysAwake : await _directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
         foreach (var info in ledgers.Where(ledger => !ledger.IsDeleted))
         {
             Open(info);
@@ -343,7 +343,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             Forget(ledger.Shards[0]);
             if (ledger.Shards[0].IsDeposed)
             {
-                await _directory.ConfirmAsync(CancellationToken.None);
+                await _directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             }
 
             return await OpenAsync(info);
@@ -351,7 +351,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
         if (ledger.Router.Shards[0] is WakingShard waking)
         {
-            await waking.AskAsync(new VisitShard(), CancellationToken.None);
+            await waking.RunAsync(new VisitShard(), CancellationToken.None);
         }
         else
         {
@@ -395,7 +395,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     {
         try
         {
-            await _directory.ConfirmAsync(CancellationToken.None);
+            await _directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             return null;
         }
         catch (UnavailableException e)
@@ -435,7 +435,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
     private Task Run(Shard shard, CancellationToken end)
     {
-        var loop = shard.RunAsync(_crash.Token);
+        var loop = shard.RunLoopAsync(_crash.Token);
         if (_ports.Checkpoints is { } log)
         {
             var keeper = new CheckpointSaver(shard, log, _ports.Time);

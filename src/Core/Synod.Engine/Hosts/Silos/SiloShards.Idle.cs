@@ -37,7 +37,7 @@ internal sealed partial class SiloShards
     {
         try
         {
-            await shard.ConfirmAsync(CancellationToken.None);
+            await shard.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             return true;
         }
         catch (Exception e) when (RoundFailures.IsOutage(e))

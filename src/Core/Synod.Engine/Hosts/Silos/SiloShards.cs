@@ -443,7 +443,7 @@ internal sealed partial class SiloShards : IDisposable
             var ledgers = standby?.Ledgers;
             if (ledgers is null && leader is not null)
             {
-                ledgers = await leader.LedgersAsync(CancellationToken.None);
+                ledgers = await leader.RunAsync(ListAllLedgers.Instance, CancellationToken.None);
             }
 
             if (ledgers is not null && ChangesIn(ledgers) > ChangesIn(_ledgers.Values))

@@ -214,8 +214,8 @@ internal sealed class LedgerSweep(
 
     private async Task<IReadOnlyList<LedgerInfo>> ListAsync(LedgerName? after, int limit, CancellationToken stop)
     {
-        await directory.ConfirmAsync(stop);
-        return await directory.AskAsync(new ListLedgers(limit, after), stop);
+        await directory.RunAsync(ConfirmLeadership.Instance, stop);
+        return await directory.RunAsync(new ListLedgers(limit, after), stop);
     }
 
     /// <returns>The ledgers that have failed.</returns>

@@ -357,7 +357,7 @@ internal sealed partial class SleepLoop
                 return null;
             }
 
-            var visits = ledger.Shards.Select(shard => ServiceAnswer.OfAsync(() => shard.AskAsync(visit, stop)).AsTask());
+            var visits = ledger.Shards.Select(shard => ServiceAnswer.OfAsync(() => shard.RunAsync(visit, stop)).AsTask());
             var answers = await Task.WhenAll(visits);
             return answers.Contains(false) ? $"The leader of the ledger '{name}' does not have the new signing key yet." : null;
         }

@@ -1,4 +1,5 @@
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
 namespace Synod.Engine.Ledgers;
 
@@ -25,7 +26,7 @@ internal sealed partial class CrossShardBatch
                 return;
             }
 
-            await _ledger.Shards[shard].ConfirmAsync(CancellationToken.None);
+            await _ledger.Shards[shard].RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             await RunAloneAsync([.. group], validity, [.. confirmed, shard]);
         }));
 

@@ -62,7 +62,7 @@ internal sealed partial class CrossShardBatch
         ];
         if (releases is not [])
         {
-            await participant.SubmitAsync(releases, CancellationToken.None);
+            await participant.SubmitAsync(releases, default, CancellationToken.None);
         }
     }
 

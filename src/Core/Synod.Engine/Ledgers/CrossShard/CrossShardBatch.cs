@@ -145,7 +145,7 @@ internal sealed partial class CrossShardBatch
             return;
         }
 
-        var facts = await shard.AskAsync(new FindStepFacts(LegsOn(shard, [.. rows, .. RowsOf(legs)]), rows.Length), CancellationToken.None);
+        var facts = await shard.RunAsync(new FindStepFacts(LegsOn(shard, [.. rows, .. RowsOf(legs)]), rows.Length), CancellationToken.None);
         for (var i = 0; i < rows.Length; i++)
         {
             _rows[rows[i]].Asset = facts.Assets[i];
@@ -176,7 +176,7 @@ internal sealed partial class CrossShardBatch
     private async Task PrepareAsync(IShard participant, int[] legs)
     {
         var steps = StepBatch.Prepare(LegsOn(participant, RowsOf(legs)), TermsOf(legs));
-        var answers = await participant.SubmitAsync(steps, CancellationToken.None);
+        var answers = await participant.SubmitAsync(steps, default, CancellationToken.None);
         for (var i = 0; i < legs.Length; i++)
         {
             _legs[legs[i]].Vote = CommandResults.AnswerOf(answers, i);

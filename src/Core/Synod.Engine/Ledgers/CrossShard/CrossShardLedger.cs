@@ -68,8 +68,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// <summary>Returns the head of each shard. Each shard confirms its leadership first, so no head is older than this call.</summary>
     public async Task<ShardHead[]> HeadsAsync(CancellationToken cancellationToken) => await Task.WhenAll(shards.Select(async shard =>
     {
-        await shard.ConfirmAsync(cancellationToken);
-        return await shard.HeadAsync(cancellationToken);
+        await shard.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await shard.RunAsync(ReadHead.Instance, cancellationToken);
     }));
 
     /// <summary>
@@ -80,7 +80,7 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     {
         try
         {
-            await Task.WhenAll(shards.Select(shard => shard.ReachAsync(date, cancellationToken).AsTask()));
+            await Task.WhenAll(shards.Select(shard => shard.RunAsync(new ReachTime(date), cancellationToken).AsTask()));
         }
         catch (NotYetException e)
         {
@@ -162,8 +162,8 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
         var homes = transactions.Select(t => (t.Home, t.Id)).Distinct()
             .GroupBy(t => t.Home, (home, ids) => (Shard: shards[home], Ids: ids.Select(t => t.Id).ToArray()))
             .ToArray();
-        var assets = Task.WhenAll(accounts.Select(a => a.Shard.AssetsAsync(a.Ids, cancellationToken).AsTask()));
-        var aborts = Task.WhenAll(homes.Select(h => h.Shard.LastAbortsAsync(h.Ids, cancellationToken).AsTask()));
+        var assets = Task.WhenAll(accounts.Select(a => a.Shard.RunAsync(new FindAssets(a.Ids), cancellationToken).AsTask()));
+        var aborts = Task.WhenAll(homes.Select(h => h.Shard.RunAsync(new FindLastAborts(h.Ids), cancellationToken).AsTask()));
         await Task.WhenAll(assets, aborts);
         return (
             homes.Zip(await aborts).SelectMany(h => h.First.Ids.Zip(h.Second)).ToDictionary(h => h.First, h => h.Second),

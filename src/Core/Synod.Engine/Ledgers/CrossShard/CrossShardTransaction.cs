@@ -138,8 +138,8 @@ internal sealed class CrossShardTransaction(
                 // A deposed leader may not know the account. So "no such account" is reported only after the shard has confirmed its
                 // leadership.
                 var shard = ledger.Shards[ledger.Layout.ShardOf(account)];
-                await shard.ConfirmAsync(CancellationToken.None);
-                if ((await shard.AssetsAsync([account], CancellationToken.None))[0] is not { } opened)
+                await shard.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+                if ((await shard.RunAsync(new FindAssets([account]), CancellationToken.None))[0] is not { } opened)
                 {
                     return RefusalOfAssets(transfers, found);
                 }
@@ -172,7 +172,7 @@ internal sealed class CrossShardTransaction(
         var known = views.ToDictionary(view => view.Account.Id, view => (view.Account, view.SumHeld()));
         if (known.Count < ids.Length)
         {
-            var chart = await home.AskAsync(new FindChart(), CancellationToken.None);
+            var chart = await home.RunAsync(new FindChart(), CancellationToken.None);
             foreach (var account in ids.Select(chart.NewAccount).OfType<Account>())
             {
                 known.TryAdd(account.Id, (account, default));
@@ -185,7 +185,8 @@ internal sealed class CrossShardTransaction(
         }
 
         async ValueTask<AccountView[]> ReadAsync() =>
-            [.. (await home.ReadAccountsAsync(ids, CancellationToken.None)).Select(account => account.View).OfType<AccountView>()];
+            [.. (await home.RunAsync(new ReadAccountVersions(ids), CancellationToken.None))
+                .Select(account => account.View).OfType<AccountView>()];
     }
 
     /// <summary>
@@ -427,7 +428,7 @@ internal sealed class CrossShardTransaction(
     /// </summary>
     private async Task<(bool Again, CommandResult? Result)> HandleOtherAttemptAsync(IShard shard, Refusal why)
     {
-        var hold = await shard.FindHoldAsync(id, CancellationToken.None);
+        var hold = await shard.RunAsync(new FindHold(id), CancellationToken.None);
         var open = hold is null
             ? null
             : await ledger.Resolver.ResolveAsync(shard, [hold], CancellationToken.None);

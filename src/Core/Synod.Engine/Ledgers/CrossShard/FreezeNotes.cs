@@ -18,16 +18,16 @@ internal static class FreezeNotes
     public static async Task<bool> TryUpdateAsync(AccountId account, IShard own, IShard home, bool mayCreate)
     {
         var name = FreezeNote.NameOf(account);
-        var note = await home.AskAsync(new FindSetting(name), CancellationToken.None);
+        var note = await home.RunAsync(new FindSetting(name), CancellationToken.None);
         if (note is null && !mayCreate)
         {
             return true;
         }
 
         // A new note freezes nothing, because an unfreezing that finds no note does not stop its late write.
-        var current = (await own.ReadAccountsAsync([account], CancellationToken.None))[0].View!.Account;
+        var current = (await own.RunAsync(new ReadAccountVersions([account]), CancellationToken.None))[0].View!.Account;
         var text = FreezeNote.TextOf(note is null ? current with { Status = AccountStatus.Open } : current);
-        var results = await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], CancellationToken.None);
+        var results = await home.SubmitAsync([new ChangeSetting(name, text, note?.Position)], default, CancellationToken.None);
         return note is not null && results[0] is CommandResult.Done;
     }
 
@@ -40,7 +40,7 @@ internal static class FreezeNotes
         var accounts = transfers.SelectMany(t => new[] { t.Debit, t.Credit }).Distinct();
         foreach (var ofShard in accounts.GroupBy(id => ledger.Shards[ledger.Layout.ShardOf(id)]).Where(group => group.Key != home))
         {
-            var read = await ofShard.Key.ReadAccountsAsync([.. ofShard], CancellationToken.None);
+            var read = await ofShard.Key.RunAsync(new ReadAccountVersions([.. ofShard]), CancellationToken.None);
             foreach (var frozen in read.Select(one => one.View?.Account).Where(account => account?.Status == AccountStatus.Frozen))
             {
                 if (!await TryKeepUpdatingAsync(frozen!.Id, ofShard.Key, home, patience))

@@ -64,7 +64,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
 
     private async Task CheckHoldsAsync(CancellationToken cancellationToken)
     {
-        var (holds, cursors, _, _) = await shard.AskAsync(new ListLegs(null, ulong.MaxValue, int.MaxValue), cancellationToken);
+        var (holds, cursors, _, _) = await shard.RunAsync(new ListLegs(null, ulong.MaxValue, int.MaxValue), cancellationToken);
         _homes = cursors.ToDictionary(cursor => cursor.Home, cursor => _homes.GetValueOrDefault(cursor.Home) ?? NewWatch());
         _watched = holds.ToDictionary(h => h.Position, h => _watched.GetValueOrDefault(h.Position) ?? NewWatch());
 

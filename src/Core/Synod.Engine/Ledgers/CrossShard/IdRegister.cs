@@ -126,8 +126,9 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
 
     private static async Task<Setting?> ReadTermAsync(IShard shard)
     {
-        await shard.ConfirmAsync(CancellationToken.None);
-        return (await shard.SettingsAsync(CancellationToken.None)).FirstOrDefault(setting => setting.Name == TermSetting.Name);
+        await shard.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+        return (await shard.RunAsync(ListSettings.Instance, CancellationToken.None))
+            .FirstOrDefault(setting => setting.Name == TermSetting.Name);
     }
 
     /// <summary>
@@ -135,7 +136,7 @@ internal sealed class IdRegister(IReadOnlyList<IShard> shards, ShardOptions opti
     /// the shard's term has changed since it was read.
     /// </summary>
     private static async Task<ulong?> TryWriteAsync(IShard shard, Setting? read, long term) =>
-        (await shard.SubmitAsync([TermSetting.Change(read, term)], CancellationToken.None))[0] switch
+        (await shard.SubmitAsync([TermSetting.Change(read, term)], default, CancellationToken.None))[0] switch
         {
             // Only a new entry counts. An idempotent retry may have matched the entry of another register that chose the same term.
             CommandResult.Done { IsRepeat: false } done => done.Place.Height,

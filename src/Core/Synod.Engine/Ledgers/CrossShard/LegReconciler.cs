@@ -98,17 +98,17 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
         while (true)
         {
             var question = new ListReservationChanges(participant.Key.Number, cursor.Position, accounts);
-            var changes = await shards[cursor.Home].AskAsync(question, cancellationToken);
+            var changes = await shards[cursor.Home].RunAsync(question, cancellationToken);
             if (changes?.Through != cursor.Position)
             {
-                await participant.AskAsync(new UnmarkLegs(cursor, changes), cancellationToken);
+                await participant.RunAsync(new UnmarkLegs(cursor, changes), cancellationToken);
             }
 
             if (changes is null)
             {
                 // Legs that are marked from now on include all earlier changes, even if the log loses their cursor too.
-                await shards[cursor.Home].ConfirmAsync(cancellationToken);
-                var head = await shards[cursor.Home].HeadAsync(cancellationToken);
+                await shards[cursor.Home].RunAsync(ConfirmLeadership.Instance, cancellationToken);
+                var head = await shards[cursor.Home].RunAsync(ReadHead.Instance, cancellationToken);
                 return (cursor with { Position = head.Entries }, true);
             }
 
@@ -151,7 +151,7 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
     {
         while (true)
         {
-            var legs = await participant.AskAsync(question, cancellationToken);
+            var legs = await participant.RunAsync(question, cancellationToken);
             var behind = legs.Cursors.Where(cursor => !current.TryGetValue(cursor.Home, out var through) || cursor.Position < through);
             var advanced = await AdvanceAllAsync(participant, behind, question.Accounts, cancellationToken);
             foreach (var (through, _) in advanced)

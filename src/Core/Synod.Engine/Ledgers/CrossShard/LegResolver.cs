@@ -26,7 +26,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
     /// <exception cref="UnavailableException">The coordinator shard or the participant does not respond.</exception>
     public async Task ResolveAsync(IShard participant, TransactionId id)
     {
-        if (await participant.FindHoldAsync(id, CancellationToken.None) is { } hold)
+        if (await participant.RunAsync(new FindHold(id), CancellationToken.None) is { } hold)
         {
             await ResolveAsync(participant, [hold], CancellationToken.None);
         }
@@ -46,7 +46,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
         }
 
         // Measure the legs' age with the participant's clock, since their timestamps come from that clock.
-        var now = (await participant.HeadAsync(cancellationToken)).Now.ToDateTimeOffset();
+        var now = (await participant.RunAsync(ReadHead.Instance, cancellationToken)).Now.ToDateTimeOffset();
         return await ResolveAsync(participant, holds, h => now - h.Since.ToDateTimeOffset() > timeout, cancellationToken);
     }
 
@@ -84,7 +84,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
             var left = chunk;
             while (left.Length > 0)
             {
-                var decisions = await shards[left[0].Home].DecisionsAsync(participant.Key.Number, left, cancellationToken);
+                var decisions = await shards[left[0].Home].RunAsync(new FindDecisions(participant.Key.Number, left), cancellationToken);
                 var asked = left.Zip(decisions, (hold, first) => (Hold: hold, Parts: first.LaterParts.Prepend(first).ToArray())).ToArray();
                 found.AddRange(asked.SelectMany(one => one.Parts, (one, part) => (one.Hold, part)));
                 left = [.. asked.Where(one => one.Parts[^1].Part is { IsLast: false }).Select(one => RestOf(one.Hold, one.Parts))];
@@ -122,7 +122,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
         foreach (var home in byOutcome[HoldOutcome.Reserved].GroupBy(a => a.Hold.Home))
         {
             var reserved = home.Select(a => a.Hold).ToArray();
-            await participant.AskAsync(new MarkLegs(reserved, home.Min(a => a.Decision.AsOf)), cancellationToken);
+            await participant.RunAsync(new MarkLegs(reserved, home.Min(a => a.Decision.AsOf)), cancellationToken);
             open.Reserved.AddRange(reserved);
         }
 
@@ -148,7 +148,7 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
             return [];
         }
 
-        var results = await participant.SubmitAsync(commands, cancellationToken);
+        var results = await participant.SubmitAsync(commands, default, cancellationToken);
         var refusals = new List<(ulong, Refusal)>();
         foreach (var (command, result) in commands.Zip(results))
         {
@@ -171,14 +171,14 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
     // earlier: a late duplicate is refused for its date if the books were closed in between.
     private static async Task<bool> IsUnrecordedAsync(IShard participant, CommitHold commit, CancellationToken cancellationToken)
     {
-        await participant.ConfirmAsync(cancellationToken);
-        return await participant.FindHoldAsync(commit.Id, cancellationToken) is { } hold && hold.Awaits(commit);
+        await participant.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await participant.RunAsync(new FindHold(commit.Id), cancellationToken) is { } hold && hold.Awaits(commit);
     }
 
     private static async Task<IReadOnlyList<HoldDecision>> AskAsync(
         IShard home, int participant, IReadOnlyList<Hold> holds, Func<Hold, bool> isOverdue, CancellationToken cancellationToken)
     {
-        var decisions = await home.DecisionsAsync(participant, holds, cancellationToken);
+        var decisions = await home.RunAsync(new FindDecisions(participant, holds), cancellationToken);
         var overdue = holds.Where((h, i) => decisions[i].Outcome == HoldOutcome.Undecided && isOverdue(h)).ToArray();
         if (overdue.Length == 0)
         {
@@ -187,8 +187,8 @@ internal sealed class LegResolver(IReadOnlyList<IShard> shards, TimeSpan timeout
 
         // Abort the overdue attempts, since the process that drives them may have crashed. If it is still alive, it learns of the abort
         // from its next request.
-        await home.SubmitAsync([.. overdue.Select(h => new AbortTransaction(h.Id, h.Attempt))], cancellationToken);
-        return await home.DecisionsAsync(participant, holds, cancellationToken);
+        await home.SubmitAsync([.. overdue.Select(h => new AbortTransaction(h.Id, h.Attempt))], default, cancellationToken);
+        return await home.RunAsync(new FindDecisions(participant, holds), cancellationToken);
     }
 
     private static CrossShardCommand? CommandFor(Hold hold, HoldDecision decision) => decision.Outcome switch

@@ -83,7 +83,7 @@ internal sealed class PaymentBatcher(
     {
         try
         {
-            var view = await shards[done.Place.Shard].FindTransactionAsync(id, ReadConsistency.Local, cancellationToken);
+            var view = await shards[done.Place.Shard].RunAsync(new FindShardTransaction(id, ReadConsistency.Local), cancellationToken);
             return view?.Seen.Height >= done.Place.Height ? view : null;
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)

@@ -69,7 +69,7 @@ internal sealed class ReferencedAccounts
         {
             foreach (var ids in home.Chunk(FindOriginals.MaxIds).TakeWhile(_ => !IsTooLarge))
             {
-                var stored = await shards[home.Key].AskAsync(new FindOriginals(ids), cancellationToken);
+                var stored = await shards[home.Key].RunAsync(new FindOriginals(ids), cancellationToken);
                 foreach (var view in stored.Transactions)
                 {
                     Add(view.Creation.Id, AccountsIn(view.Creation.Transfers));

@@ -51,7 +51,7 @@ internal sealed class ReservationFollower(CrossShardLedger ledger)
         }
 
         var found = await Task.WhenAll(
-            ids.Select(id => home.FindTransactionAsync(id, ReadConsistency.Local, CancellationToken.None).AsTask()));
+            ids.Select(id => home.RunAsync(new FindShardTransaction(id, ReadConsistency.Local), CancellationToken.None).AsTask()));
         var legs = found.Select(view => view?.Creation).OfType<TransactionEntry>().Where(entry => entry.Agreement is not null)
             .SelectMany(entry => entry.Agreement!.Votes, (entry, vote) => (vote.Shard, entry.Id));
         foreach (var participant in legs.GroupBy(leg => leg.Shard, leg => leg.Id))
@@ -109,7 +109,7 @@ internal sealed class ReservationFollower(CrossShardLedger ledger)
         HomeCursor? cursor = null;
         foreach (var chunk in ids.Distinct().Chunk(LegResolver.HoldsAtOnce))
         {
-            var legs = await participant.AskAsync(new FindLegs(home, chunk), CancellationToken.None);
+            var legs = await participant.RunAsync(new FindLegs(home, chunk), CancellationToken.None);
             await ledger.Resolver.ResolveAsync(participant, legs.Holds, isOverdue: _ => false, CancellationToken.None);
             if (legs is { Holds.Count: > 0, Cursors: [var only] })
             {

@@ -183,7 +183,7 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         {
             // A deposed leader may not know the transaction. So confirm each shard's leadership, and look again, before reporting it
             // missing.
-            await Task.WhenAll(shards.Select(s => s.ConfirmAsync(cancellationToken).AsTask()));
+            await Task.WhenAll(shards.Select(s => s.RunAsync(ConfirmLeadership.Instance, cancellationToken).AsTask()));
             foreach (var (id, shard) in await FindHoldersAsync(missing, _anyHeights, cancellationToken))
             {
                 found[id] = shard;
@@ -220,7 +220,8 @@ internal sealed class TransactionRouter(IReadOnlyList<IShard> shards, ShardLayou
         }
 
         var holders = new Dictionary<TransactionId, int>();
-        var known = await Task.WhenAll(shards.Select(s => s.KnownAmongAsync(ids, heights[s.Key.Number], cancellationToken).AsTask()));
+        var known = await Task.WhenAll(
+            shards.Select(s => s.RunAsync(new FindKnownIds(ids, heights[s.Key.Number]), cancellationToken).AsTask()));
         for (var shard = 0; shard < known.Length; shard++)
         {
             foreach (var id in known[shard])

@@ -21,7 +21,7 @@ internal sealed class UnrecordedLegs(CrossShardLedger ledger)
         var decisions = await ledger.Resolver.ReadDecisionsAsync(participant, legs.Holds, cancellationToken);
         var posted = decisions.FindAll(leg => leg.Decision.Outcome == HoldOutcome.Committed);
         AccountId[] accounts = [.. posted.SelectMany(leg => leg.Hold.Transfers).Select(OwnAccountOf).Distinct()];
-        var assets = accounts.Zip(await participant.AssetsAsync(accounts, cancellationToken)).ToDictionary();
+        var assets = accounts.Zip(await participant.RunAsync(new FindAssets(accounts), cancellationToken)).ToDictionary();
         return
         [
             .. posted.Select(leg => new PostedLeg(
@@ -75,7 +75,7 @@ internal sealed class UnrecordedLegs(CrossShardLedger ledger)
     private async Task<ReadCheck> RememberAsync(IShard participant, IReadOnlyList<SeenLegs> seen, CancellationToken cancellationToken)
     {
         AccountId[] ids = [.. seen.Select(legs => legs.Account).Distinct()];
-        var listed = (await participant.AskAsync(new ListAccountLegs(ids), cancellationToken)).Accounts;
+        var listed = (await participant.RunAsync(new ListAccountLegs(ids), cancellationToken)).Accounts;
         var cursors = listed.SelectMany(account => account.Legs?.Cursors ?? Enumerable.Empty<HomeCursor>()).Distinct();
         var changes = await Task.WhenAll(
             cursors.Select(cursor => ledger.Reconciler.AdvanceAsync(participant, cursor, ids, cancellationToken)));

@@ -53,7 +53,7 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
     }
 
     private static async Task<CommandResult> SubmitAsync(IShard shard, SetChart set) =>
-        (await shard.SubmitAsync([set], CancellationToken.None))[0];
+        (await shard.SubmitAsync([set], default, CancellationToken.None))[0];
 
     private static RefusedException RefuseEdit(LedgerName ledger) => new(new(
         RefusalCode.LedgerConflict,
@@ -65,8 +65,8 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
     {
         // Choose the chart's next revision above those of all shards, since after a restore another shard can be ahead of shard 0. That
         // cannot happen otherwise, because shard 0 gets each change first and is read last.
-        var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.AskAsync(new FindChart(), cancellationToken).AsTask()));
-        var (current, recorded) = await ledger.Shards[0].AskAsync(new FindRecordedChart(), cancellationToken);
+        var others = await Task.WhenAll(ledger.Shards.Skip(1).Select(shard => shard.RunAsync(new FindChart(), cancellationToken).AsTask()));
+        var (current, recorded) = await ledger.Shards[0].RunAsync(new FindRecordedChart(), cancellationToken);
         var declaration = IsEdit ? recorded : Declaration;
 
         // A retry still names the revision from before its own change, so an older revision is accepted if the rules are the same.

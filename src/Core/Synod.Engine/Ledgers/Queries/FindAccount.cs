@@ -9,8 +9,10 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Id">The account.</param>
 /// <param name="AsOf">The past time or block to read at; null for now. A future one is refused.</param>
 /// <param name="Consistency">How current the answer must be.</param>
-public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistency Consistency = ReadConsistency.Strong)
-    : ShardQuery<AccountView?>, ILedgerQuestion<AccountView?>
+[WireName("find-account")]
+public sealed record FindAccount(
+    [Field(1)] AccountId Id, [Field(2)] AsOf? AsOf = null, [Field(3)] ReadConsistency Consistency = ReadConsistency.Strong)
+    : ShardOperation<AccountView?>, ILedgerQuestion<AccountView?>
 {
     /// <inheritdoc/>
     public string Kind => "find-account";
@@ -20,24 +22,24 @@ public sealed record FindAccount(AccountId Id, AsOf? AsOf = null, ReadConsistenc
         var shard = ledger.ShardOf(Id);
         if (Consistency == ReadConsistency.Local)
         {
-            return await shard.AskAsync(this, cancellationToken);
+            return await shard.RunAsync(this, cancellationToken);
         }
 
         var unrecorded = new UnrecordedLegs(ledger.Across);
         var view = await ledger.Across.ReadAsync(
-            () => shard.AskAsync(this, cancellationToken), view => [SeenLegs.Of(view)], cancellationToken, unrecorded);
+            () => shard.RunAsync(this, cancellationToken), view => [SeenLegs.Of(view)], cancellationToken, unrecorded);
         return unrecorded.AddTo(view)?.WithMarkedAsPending();
     }
 
-    internal override async ValueTask<AccountView?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<AccountView?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         if (AsOf is { } then)
         {
-            return await shard.FindAccountAsync(Id, then, cancellationToken);
+            return await shard.Reads.FindAccountAsync(Id, then, cancellationToken);
         }
 
         await shard.ReadyAsync(Consistency, cancellationToken);
-        var (account, seen) = shard.Read(state => (PresentAccount.FindIn(state, Id), shard.SeenIn(state)));
-        return account is null ? null : await shard.ViewAsync(account, seen, cancellationToken);
+        var (account, seen) = shard.Read(state => (PresentAccount.FindIn(state, Id), shard.Reads.SeenIn(state)));
+        return account is null ? null : await shard.Reads.ViewAsync(account, seen, cancellationToken);
     }
 }

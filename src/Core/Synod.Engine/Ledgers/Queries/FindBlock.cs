@@ -5,7 +5,9 @@ namespace Synod.Engine.Ledgers;
 /// <summary>Reads the bytes of a committed block; null if the shard has no block at that height, or there is no such shard.</summary>
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The block's height.</param>
-public sealed record FindBlock(int Shard, ulong Height) : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+[WireName("find-block")]
+public sealed record FindBlock([Field(1)] int Shard, [Field(2)] ulong Height)
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-block";
@@ -15,11 +17,11 @@ public sealed record FindBlock(int Shard, ulong Height) : ShardQuery<ReadOnlyMem
 
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+        ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        return (await shard.Blocks.AtAsync(Height, cancellationToken))?.Bytes;
+        return (await shard.Reads.Blocks.AtAsync(Height, cancellationToken))?.Bytes;
     }
 }

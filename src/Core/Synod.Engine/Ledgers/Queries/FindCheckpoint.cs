@@ -9,7 +9,9 @@ namespace Synod.Engine.Ledgers;
 /// The timeline (branch of history, begun by a recovery with data loss) that the checkpoint must belong to; null for any. If that timeline
 /// has ended, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
-public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuery<string?>, ILedgerQuestion<string?>
+[WireName("find-checkpoint")]
+public sealed record FindCheckpoint([Field(1)] int Shard, [Field(2)] Timeline? Log = null)
+    : ShardOperation<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-checkpoint";
@@ -18,15 +20,15 @@ public sealed record FindCheckpoint(int Shard, Timeline? Log = null) : ShardQuer
     public override bool IsUse => false;
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+        ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         if (Log is { } timeline)
         {
-            shard.RequireInLog(timeline, _ => false);
+            shard.Reads.RequireInLog(timeline, _ => false);
         }
 
-        return await shard.CheckpointAsync(cancellationToken);
+        return await shard.Reads.CheckpointAsync(cancellationToken);
     }
 }

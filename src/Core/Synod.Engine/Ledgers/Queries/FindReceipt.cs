@@ -10,7 +10,9 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Of">Which of the transaction's entries to prove.</param>
-public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Latest) : ShardQuery<string?>, ILedgerQuestion<string?>
+[WireName("find-receipt")]
+public sealed record FindReceipt([Field(1)] TransactionId Id, [Field(2)] ReceiptOf Of = ReceiptOf.Latest)
+    : ShardOperation<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-receipt";
@@ -28,19 +30,19 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
         return await FindPartsAsync(ledger, cancellationToken);
     }
 
-    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        if (await shard.PlaceOfAsync(Id, cancellationToken) is not { } place)
+        if (await shard.Reads.PlaceOfAsync(Id, cancellationToken) is not { } place)
         {
             return null;
         }
 
         var parts = new List<string>();
-        foreach (var entry in Of == ReceiptOf.Metadata ? await shard.VersionsOfAsync(place, cancellationToken)
+        foreach (var entry in Of == ReceiptOf.Metadata ? await shard.Reads.VersionsOfAsync(place, cancellationToken)
             : [Of == ReceiptOf.Creation ? place.Creation : place.Resolution ?? place.Creation])
         {
-            parts.Add(await shard.ReceiptAsync(entry, isOneOfMany: false, cancellationToken));
+            parts.Add(await shard.Reads.ReceiptAsync(entry, isOneOfMany: false, cancellationToken));
         }
 
         return string.Concat(parts);
@@ -49,7 +51,7 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
     private async ValueTask<string?> FindPartsAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (await ledger.FindShardAsync(Id, cancellationToken) is not { } home
-            || await home.AskAsync(this, cancellationToken) is not { } first)
+            || await home.RunAsync(this, cancellationToken) is not { } first)
         {
             return null;
         }
@@ -63,7 +65,7 @@ public sealed record FindReceipt(TransactionId Id, ReceiptOf Of = ReceiptOf.Late
         // the entry that ended the transaction, the creating entry is needed too.
         var parts = new List<string> { first };
         var entry = EntryCodec.Decode(ReceiptBundle.Parse(first).Parts[^1].Entry);
-        if (entry is ResolutionEntry && await home.AskAsync(new FindReceipt(Id, ReceiptOf.Creation), cancellationToken) is { } reservation)
+        if (entry is ResolutionEntry && await home.RunAsync(new FindReceipt(Id, ReceiptOf.Creation), cancellationToken) is { } reservation)
         {
             entry = EntryCodec.Decode(Receipt.Parse(reservation).Entry);
             parts.Add(reservation);
@@ -91,36 +93,37 @@ public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>
     public string Kind => "find-opening-receipt";
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        await ledger.ShardOf(Id).AskAsync(new FindAccount(Id), cancellationToken) is { } view
+        await ledger.ShardOf(Id).RunAsync(new FindAccount(Id), cancellationToken) is { } view
             ? await FindEntryReceipt.OfChosenAsync(ledger.ShardOf(Id), view.Account.OpenedAt, cancellationToken)
             : null;
 }
 
 /// <summary>Builds the receipt of one entry, a tlog-proof; null if the shard's local state does not have that entry yet.</summary>
 /// <param name="Position">The entry's position in the shard's tree.</param>
-internal sealed record FindEntryReceipt(ulong Position) : ShardQuery<string?>
+[WireName("find-entry-receipt")]
+internal sealed record FindEntryReceipt([Field(1)] ulong Position) : ShardOperation<string?>
 {
     /// <summary>
     /// Returns the receipt of an entry that is known to be committed, because another entry or a response of the shard refers to it.
     /// </summary>
     public static async Task<string> OfChosenAsync(IShard shard, ulong position, CancellationToken cancellationToken)
     {
-        if (await shard.AskAsync(new FindEntryReceipt(position), cancellationToken) is { } found)
+        if (await shard.RunAsync(new FindEntryReceipt(position), cancellationToken) is { } found)
         {
             return found;
         }
 
         // The shard's local state may be stale. The entry is committed, so the shard must have it after confirming its leadership.
-        await shard.ConfirmAsync(cancellationToken);
-        return await shard.AskAsync(new FindEntryReceipt(position), cancellationToken) ?? throw new CorruptRecordException(
+        await shard.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await shard.RunAsync(new FindEntryReceipt(position), cancellationToken) ?? throw new CorruptRecordException(
             $"{shard.Key} has no entry {position}, which was chosen.");
     }
 
-    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return Position < shard.Read(state => state.TreeSize)
-            ? await shard.ReceiptAsync(Position, isOneOfMany: true, cancellationToken)
+            ? await shard.Reads.ReceiptAsync(Position, isOneOfMany: true, cancellationToken)
             : null;
     }
 }
@@ -129,19 +132,20 @@ internal sealed record FindEntryReceipt(ulong Position) : ShardQuery<string?>
 /// Builds the receipts of the first of some entries. It stops when a page is full, and at an entry that the shard's local state lacks.
 /// </summary>
 /// <param name="Positions">The entries' positions in the shard's tree.</param>
-internal sealed record FindEntryReceipts(ulong[] Positions) : ShardQuery<string[]>
+[WireName("find-entry-receipts")]
+internal sealed record FindEntryReceipts([Field(1)] ulong[] Positions) : ShardOperation<string[]>
 {
     /// <summary>Returns at least one receipt, for entries that are known to be committed.</summary>
     public static async Task<IReadOnlyList<string>> OfChosenAsync(IShard shard, ulong[] positions, CancellationToken cancellationToken)
     {
-        var receipts = await shard.AskAsync(new FindEntryReceipts(positions), cancellationToken);
+        var receipts = await shard.RunAsync(new FindEntryReceipts(positions), cancellationToken);
         return receipts.Length > 0 ? receipts : [await FindEntryReceipt.OfChosenAsync(shard, positions[0], cancellationToken)];
     }
 
-    internal override async ValueTask<string[]> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string[]> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var size = shard.Read(state => state.TreeSize);
-        return await shard.ReceiptsAsync(Positions.TakeWhile(position => position < size), cancellationToken);
+        return await shard.Reads.ReceiptsAsync(Positions.TakeWhile(position => position < size), cancellationToken);
     }
 }

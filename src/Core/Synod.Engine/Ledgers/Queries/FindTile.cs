@@ -18,27 +18,29 @@ namespace Synod.Engine.Ledgers;
 /// The timeline (branch of history) whose log is read. A recovery with data loss ends a timeline. If that timeline ended before the
 /// requested hashes, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
-public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Timeline Log = default)
-    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+[WireName("find-tile")]
+public sealed record FindTile(
+    [Field(1)] int Shard, [Field(2)] int Level, [Field(3)] ulong Number, [Field(4)] int Width, [Field(5)] Timeline Log = default)
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-tile";
 
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+        ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var tile = new TileId(Level, Number);
-        shard.RequireInLog(Log, size => Width <= tile.WidthIn(size));
+        shard.Reads.RequireInLog(Log, size => Width <= tile.WidthIn(size));
         if (Width < 1 || Width > tile.WidthIn(shard.Read(state => state.TreeSize)))
         {
             return null;
         }
 
-        var hashes = (await shard.TilesAsync([tile], cancellationToken))(tile);
+        var hashes = (await shard.Reads.TilesAsync([tile], cancellationToken))(tile);
         if (hashes is null || hashes.Count < Width)
         {
             throw new CorruptRecordException($"The index of {shard.Key} lacks hashes of tile {Number} at level {Level}.");
@@ -66,8 +68,9 @@ public sealed record FindTile(int Shard, int Level, ulong Number, int Width, Tim
 /// The timeline (branch of history) whose log is read. A recovery with data loss ends a timeline. If that timeline ended before the
 /// requested entries, the query throws a <see cref="HistoryLostException"/>.
 /// </param>
-public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timeline Log = default)
-    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+[WireName("find-entry-bundle")]
+public sealed record FindEntryBundle([Field(1)] int Shard, [Field(2)] ulong Number, [Field(3)] int Width, [Field(4)] Timeline Log = default)
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-entry-bundle";
@@ -77,13 +80,13 @@ public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timelin
 
     async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+        ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var tile = new TileId(0, Number);
-        shard.RequireInLog(Log, size => Width <= tile.WidthIn(size));
+        shard.Reads.RequireInLog(Log, size => Width <= tile.WidthIn(size));
         if (Width < 1 || Width > tile.WidthIn(shard.Read(state => state.TreeSize)))
         {
             return null;
@@ -91,9 +94,9 @@ public sealed record FindEntryBundle(int Shard, ulong Number, int Width, Timelin
 
         var bundle = new ArrayBufferWriter<byte>();
         ulong[] positions = [.. Enumerable.Range(0, Width).Select(i => (Number * TileId.Width) + (ulong)i)];
-        await foreach (var position in shard.Blocks.ReadAheadAsync(positions, position => position, cancellationToken))
+        await foreach (var position in shard.Reads.Blocks.ReadAheadAsync(positions, position => position, cancellationToken))
         {
-            var entry = (await shard.Blocks.OfEntryAsync(position, cancellationToken)).BytesOf(position);
+            var entry = (await shard.Reads.Blocks.OfEntryAsync(position, cancellationToken)).BytesOf(position);
             if (entry.Length > ushort.MaxValue)
             {
                 return ReadOnlyMemory<byte>.Empty;

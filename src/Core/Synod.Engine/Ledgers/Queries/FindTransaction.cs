@@ -1,3 +1,5 @@
+using Synod.Engine.Shards;
+
 namespace Synod.Engine.Ledgers;
 
 /// <summary>A transaction; null if it does not exist.</summary>
@@ -20,7 +22,7 @@ public sealed record FindTransaction(TransactionId Id, ReadConsistency Consisten
         }
 
         return await ledger.FindShardAsync(Id, cancellationToken) is { } shard
-            ? await shard.FindTransactionAsync(Id, ReadConsistency.Local, cancellationToken)
+            ? await shard.RunAsync(new FindShardTransaction(Id, ReadConsistency.Local), cancellationToken)
             : null;
     }
 }

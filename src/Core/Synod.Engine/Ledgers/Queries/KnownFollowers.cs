@@ -1,5 +1,6 @@
 using System.Globalization;
 using Synod.Engine.Ports;
+using Synod.Engine.Shards;
 
 namespace Synod.Engine.Ledgers;
 
@@ -12,7 +13,7 @@ public sealed record ListReplicas(bool OnlyRecent = false) : ILedgerQuestion<IRe
 
     async ValueTask<IReadOnlyList<KnownFollower>> ILedgerQuestion<IReadOnlyList<KnownFollower>>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
-        SelectFrom(await ledger.Shards[0].SettingsAsync(cancellationToken), ledger.Time.GetUtcNow());
+        SelectFrom(await ledger.Shards[0].RunAsync(ListSettings.Instance, cancellationToken), ledger.Time.GetUtcNow());
 
     internal KnownFollower[] SelectFrom(IEnumerable<Setting> settings, DateTimeOffset now) =>
     [
@@ -66,7 +67,8 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
         try
         {
             return await BuildChangesAsync(ledger, cancellationToken) is { } changes
-                && (await ledger.Shards[0].SubmitAsync(changes, CancellationToken.None)).All(result => result is CommandResult.Done);
+                && (await ledger.Shards[0].SubmitAsync(changes, default, CancellationToken.None))
+                    .All(result => result is CommandResult.Done);
         }
         finally
         {
@@ -80,7 +82,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
     /// </summary>
     private async Task<Command[]?> BuildChangesAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        var settings = await ledger.Shards[0].SettingsAsync(cancellationToken);
+        var settings = await ledger.Shards[0].RunAsync(ListSettings.Instance, cancellationToken);
         var now = ledger.Time.GetUtcNow();
         var caller = Authorship.Current;
         var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime)) { IsOfAll = IsOfAll };

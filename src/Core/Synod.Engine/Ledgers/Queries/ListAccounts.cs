@@ -14,8 +14,11 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Limit">At most this many accounts, 1 to 1,000.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
 /// <param name="LimitUsedPercent">Only accounts that have used at least this percentage of a debit limit, 0 to 100; null for all.</param>
-public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Limit, string? Match = null, int? LimitUsedPercent = null)
-    : ShardQuery<AccountList>, ILedgerQuestion<AccountList>
+[WireName("list-accounts")]
+public sealed record ListAccounts(
+    [Field(1)] AccountFilter Filter, [Field(2)] AccountId? After, [Field(3)] int Limit, [Field(4)] string? Match = null,
+    [Field(5)] int? LimitUsedPercent = null)
+    : ShardOperation<AccountList>, ILedgerQuestion<AccountList>
 {
     /// <inheritdoc/>
     public string Kind => "list-accounts";
@@ -42,7 +45,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         catch (UnavailableException e) when (e.InnerException is LegsNotRecordedException)
         {
             var unrecorded = new UnrecordedLegs(across);
-            var page = await across.ReadAsync(() => shard.AskAsync(this, cancellationToken), LegsIn, cancellationToken, unrecorded);
+            var page = await across.ReadAsync(() => shard.RunAsync(this, cancellationToken), LegsIn, cancellationToken, unrecorded);
             return page with { Accounts = [.. page.Accounts.Select(account => unrecorded.AddTo(account).WithMarkedAsPending())] };
         }
     }
@@ -58,7 +61,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         // round, its replacement shows as a prepared leg (an amount set aside, outside the account's totals).
         const int MaxRounds = 3;
 
-        var page = await shard.AskAsync(this, cancellationToken);
+        var page = await shard.RunAsync(this, cancellationToken);
         var reread = new Dictionary<AccountId, ListedAccount>();
         for (var round = 1; round <= MaxRounds; round++)
         {
@@ -68,7 +71,7 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
                 break;
             }
 
-            page = await shard.AskAsync(this, cancellationToken);
+            page = await shard.RunAsync(this, cancellationToken);
             if (!Array.Exists(seen, legs => legs.Summary.MarkedCount > 0 || legs.Holds.Any(hold => hold.IsPending)))
             {
                 break;
@@ -100,22 +103,22 @@ public sealed record ListAccounts(AccountFilter Filter, AccountId? After, int Li
         && account.Holds.Any(hold => hold.IsPending);
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
-    internal override async ValueTask<AccountList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<AccountList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        var (seen, size) = await shard.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
+        var (seen, size) = await shard.Reads.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);
         var accounts = shard.Read(state => state.AccountNames).ById();
         var prefix = IdPattern.Narrow(Filter.Prefix, Match);
         var pattern = IdPattern.Of(Match);
-        var limits = LimitFilter.Of(shard, LimitUsedPercent);
+        var limits = LimitFilter.Of(shard.Reads, LimitUsedPercent);
         if (Filter.Text.Length > 0 || !Filter.Metadata.IsEmpty)
         {
-            var search = new AccountSearch(shard, accounts, Filter with { Prefix = prefix }, pattern, size, limits);
+            var search = new AccountSearch(shard.Reads, accounts, Filter with { Prefix = prefix }, pattern, size, limits);
             var page = await search.ReadAsync(After, Limit, cancellationToken);
             return page with { Heights = new([seen.Height]) };
         }
 
-        var limit = Math.Min(Limit, shard.PageRoom / PageSize.OfRow);
+        var limit = Math.Min(Limit, shard.Reads.PageRoom / PageSize.OfRow);
         var found = new List<ListedAccount>();
         var searched = 0;
         var lookedAt = 0;

@@ -9,7 +9,9 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Filter">Which grants.</param>
 /// <param name="After">The <see cref="GrantList.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many grants, 1 to 1,000.</param>
-public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit) : ShardQuery<GrantList>, ILedgerQuestion<GrantList>
+[WireName("list-grants")]
+public sealed record ListGrants([Field(1)] GrantFilter Filter, [Field(2)] GrantPlace? After, [Field(3)] int Limit)
+    : ShardOperation<GrantList>, ILedgerQuestion<GrantList>
 {
     /// <summary>The maximum number of accounts with grants (credits that expire) that one page examines on each shard.</summary>
     internal const int MaxHolders = 10_000;
@@ -29,7 +31,7 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
             throw new ArgumentException("A prefix must be the beginning of an account id.");
         }
 
-        var pages = await ledger.AskEachAsync(this, cancellationToken);
+        var pages = await ledger.RunOnEachAsync(this, cancellationToken);
         var merged = SortedPage<ListedGrant, GrantPlace>.Merge(
             [.. pages.Select(page => new SortedPage<ListedGrant, GrantPlace>(page.Grants, page.Next))], GrantPlace.Of, GrantPlace.Order,
             Limit, _ => PageSize.OfRow);
@@ -37,14 +39,14 @@ public sealed record ListGrants(GrantFilter Filter, GrantPlace? After, int Limit
     }
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
-    internal override async ValueTask<GrantList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<GrantList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var first = Filter.Prefix.Length == 0 ? default : AccountId.Parse(Filter.Prefix);
         var start = new GrantPlace(JustBefore(Filter.ExpiresFrom ?? default));
         var last = After is { } after && after.ExpiresAt > start.ExpiresAt ? after : start;
         var found = new List<ListedGrant>();
-        var limit = Math.Min(Limit, shard.PageRoom / PageSize.OfRow);
+        var limit = Math.Min(Limit, shard.Reads.PageRoom / PageSize.OfRow);
         for (var read = 0; read < MaxHolders; read++)
         {
             if (shard.Read(state => NextHolder(state, last, first)) is not var (expiry, holder) || expiry >= Filter.ExpiresBefore)

@@ -6,16 +6,17 @@ namespace Synod.Engine.Ledgers;
 /// Lists the signed statements that link each former signing key of a shard to the next key, shard by shard in order
 /// (docs/reference/formats.md, "Change of key").
 /// </summary>
-public sealed record ListKeyChanges : ShardQuery<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
+[WireName("list-key-changes")]
+public sealed record ListKeyChanges : ShardOperation<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-key-changes";
 
     async ValueTask<IReadOnlyList<string>> ILedgerQuestion<IReadOnlyList<string>>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
-        [.. (await ledger.AskEachAsync(this, cancellationToken)).SelectMany(notes => notes)];
+        [.. (await ledger.RunOnEachAsync(this, cancellationToken)).SelectMany(notes => notes)];
 
-    internal override async ValueTask<IReadOnlyList<string>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<string>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return [.. shard.Read(state => state.Signers).Notes().Select(note => note.ToString())];

@@ -6,7 +6,8 @@ namespace Synod.Engine.Ledgers;
 /// Returns the <c>log</c> lines that a witness policy file needs for this ledger: one for each shard and signing key. For a consortium
 /// ledger the query throws a <see cref="RefusedException"/>.
 /// </summary>
-public sealed record ListLogKeys : ShardQuery<string>, ILedgerQuestion<string>
+[WireName("list-log-keys")]
+public sealed record ListLogKeys : ShardOperation<string>, ILedgerQuestion<string>
 {
     internal const string NotInConsortium = "The ledger of a consortium has no witnesses: its members cosign each block.";
 
@@ -15,12 +16,12 @@ public sealed record ListLogKeys : ShardQuery<string>, ILedgerQuestion<string>
 
     async ValueTask<string> ILedgerQuestion<string>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.Info.Members is null
-            ? string.Concat(await ledger.AskEachAsync(this, cancellationToken))
+            ? string.Concat(await ledger.RunOnEachAsync(this, cancellationToken))
             : throw new RefusedException(new(RefusalCode.LedgerConflict, NotInConsortium));
 
-    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        return string.Concat(shard.LogSigners().Select(signer => $"log {signer.Key}\n"));
+        return string.Concat(shard.Reads.LogSigners().Select(signer => $"log {signer.Key}\n"));
     }
 }

@@ -9,24 +9,25 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Id">The account.</param>
 /// <param name="Before">The <see cref="StatementPage.Next"/> of the page before; null for the first page.</param>
 /// <param name="Limit">At most this many, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
-public sealed record ListStatedBalances(AccountId Id, ulong? Before, int Limit)
-    : ShardQuery<StatementPage?>, ILedgerQuestion<StatementPage?>
+[WireName("list-stated-balances")]
+public sealed record ListStatedBalances([Field(1)] AccountId Id, [Field(2)] ulong? Before, [Field(3)] int Limit)
+    : ShardOperation<StatementPage?>, ILedgerQuestion<StatementPage?>
 {
     /// <inheritdoc/>
     public string Kind => "list-stated-balances";
 
     ValueTask<StatementPage?> ILedgerQuestion<StatementPage?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.ShardOf(Id).AskAsync(this, cancellationToken);
+        ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 
-    internal override async ValueTask<StatementPage?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<StatementPage?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        if (await shard.FindStatementAsync(Id, null, cancellationToken) is not { } head)
+        if (await shard.Reads.FindStatementAsync(Id, null, cancellationToken) is not { } head)
         {
             return null;
         }
 
-        var balances = await shard.StatedBalancesAsync(Id, Math.Min(Before ?? head.Size, head.Size), Limit + 1, cancellationToken);
+        var balances = await shard.Reads.StatedBalancesAsync(Id, Math.Min(Before ?? head.Size, head.Size), Limit + 1, cancellationToken);
         return balances.Count > Limit ? head.Page(balances[..Limit], balances[Limit - 1].Place.Index) : head.Page(balances, null);
     }
 }

@@ -15,9 +15,11 @@ namespace Synod.Engine.Ledgers;
 /// <param name="PostedAmounts">
 /// True to filter by the finally posted amounts (<see cref="TransactionView.PostedOrReserved"/>) instead of the original ones.
 /// </param>
+[WireName("list-transactions")]
 public sealed record ListTransactions(
-    TransactionFilter Filter, ChainPlace? After, int Limit, TransactionId? PartOf = null, bool PostedAmounts = false)
-    : ShardQuery<TransactionList>, ILedgerQuestion<TransactionList>
+    [Field(1)] TransactionFilter Filter, [Field(2)] ChainPlace? After, [Field(3)] int Limit, [Field(4)] TransactionId? PartOf = null,
+    [Field(5)] bool PostedAmounts = false)
+    : ShardOperation<TransactionList>, ILedgerQuestion<TransactionList>
 {
     /// <inheritdoc/>
     public string Kind => "list-transactions";
@@ -32,15 +34,15 @@ public sealed record ListTransactions(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         ledger.RequireOnePerShard(Filter.Heights?.Count);
-        return await TryListNearestAsync(ledger, cancellationToken) ?? Merge(await ledger.AskEachAsync(this, cancellationToken));
+        return await TryListNearestAsync(ledger, cancellationToken) ?? Merge(await ledger.RunOnEachAsync(this, cancellationToken));
     }
 
-    internal override ValueTask<TransactionList> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override ValueTask<TransactionList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         // Posted amounts cost a lookup for each pending transaction, so they are used only by a filter on amounts.
         var hasAmounts = (Filter.MinAmount ?? Filter.MaxAmount ?? Filter.Sum) is not null;
         var filter = Filter with { PartOf = PartOf, PostedAmounts = PostedAmounts && hasAmounts };
-        return new TransactionLists(shard).ListAsync(filter, After, Limit, cancellationToken);
+        return new TransactionLists(shard.Reads).ListAsync(filter, After, Limit, cancellationToken);
     }
 
     // Returns null if the filter may reject transactions, or if a longer scan could make the page fuller.
@@ -51,7 +53,7 @@ public sealed record ListTransactions(
             return null;
         }
 
-        var pages = await ledger.AskEachAsync(new ListNearestTransactions(Filter, After, Limit), cancellationToken);
+        var pages = await ledger.RunOnEachAsync(new ListNearestTransactions(Filter, After, Limit), cancellationToken);
         var merged = Merge(pages);
         var isShort = merged.Next is not null && merged.Transactions.Count < Limit && Array.Exists(
             pages, page => page.Next == merged.Next && page.Transactions.Sum(PageSize.Of) < PageSize.OfShard(pages.Length));

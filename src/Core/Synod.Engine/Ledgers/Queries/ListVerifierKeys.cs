@@ -4,7 +4,8 @@ using Synod.Proofs;
 namespace Synod.Engine.Ledgers;
 
 /// <summary>The verifier keys of the ledger's shards, in the order of the shards.</summary>
-public sealed record ListVerifierKeys : ShardQuery<string>, ILedgerQuestion<IReadOnlyList<string>>
+[WireName("list-verifier-keys")]
+public sealed record ListVerifierKeys : ShardOperation<string>, ILedgerQuestion<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-keys";
@@ -13,9 +14,9 @@ public sealed record ListVerifierKeys : ShardQuery<string>, ILedgerQuestion<IRea
     public override bool IsUse => false;
 
     async ValueTask<IReadOnlyList<string>> ILedgerQuestion<IReadOnlyList<string>>.AnswerAsync(
-        LedgerShards ledger, CancellationToken cancellationToken) => await ledger.AskEachAsync(this, cancellationToken);
+        LedgerShards ledger, CancellationToken cancellationToken) => await ledger.RunOnEachAsync(this, cancellationToken);
 
-    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var signer = shard.Read(state => state.Signers.Newest!);

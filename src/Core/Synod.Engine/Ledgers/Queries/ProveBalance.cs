@@ -38,7 +38,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
         var begin = From == 0 ? view.Account.OpenedAt : From;
         if (begin is { } first)
         {
-            if (await shard.AskAsync(new FindEntryReceipt(first), cancellationToken) is not { } receipt || !IsBeginning(receipt))
+            if (await shard.RunAsync(new FindEntryReceipt(first), cancellationToken) is not { } receipt || !IsBeginning(receipt))
             {
                 return new BalanceProof(null, $"Entry {first} of shard {shard.Key.Number} is not a stated balance of the account '{Id}'.");
             }
@@ -46,7 +46,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
             file.Append(receipt);
         }
 
-        var end = await shard.AskAsync(new FindStatedBalance(Id, BeginOfToday(ledger)), cancellationToken)
+        var end = await shard.RunAsync(new FindStatedBalance(Id, BeginOfToday(ledger)), cancellationToken)
             ?? await StateAsync(shard, cancellationToken);
         if (end == begin)
         {
@@ -97,7 +97,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
     };
 
     private async Task<ulong> StateAsync(IShard shard, CancellationToken cancellationToken) =>
-        (await shard.SubmitAsync([new StateBalance(Id)], cancellationToken))[0] switch
+        (await shard.SubmitAsync([new StateBalance(Id)], default, cancellationToken))[0] switch
         {
             CommandResult.Done done => done.Place.Index,
             CommandResult.Refused { Why: { Code: RefusalCode.NotYours } refusal } => throw new RefusedException(refusal),
@@ -114,7 +114,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
     private async Task<ulong?> AppendPostingsAsync(
         StringBuilder file, IShard shard, ulong from, ulong end, CancellationToken cancellationToken)
     {
-        var page = await shard.AskAsync(new ReadStatement(Id, from, LinesAtOnce, IsOldestFirst: true), cancellationToken);
+        var page = await shard.RunAsync(new ReadStatement(Id, from, LinesAtOnce, IsOldestFirst: true), cancellationToken);
         var posted = page!.Lines.Where(line => line.Place.Index < end && line.HasPosted).Select(line => line.Place.Index);
         ulong[] left = [.. posted];
         while (left.Length > 0)
@@ -133,16 +133,17 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="Since">An entry from before this time is ignored.</param>
-internal sealed record FindStatedBalance(AccountId Id, Timestamp Since) : ShardQuery<ulong?>
+[WireName("find-stated-balance")]
+internal sealed record FindStatedBalance([Field(1)] AccountId Id, [Field(2)] Timestamp Since) : ShardOperation<ulong?>
 {
-    internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (account, size, signer) = shard.Read(
             state => (state.TryGetAccount(Id, out var found) ? found : null, state.TreeSize, state.Signers.Newest!));
 
         // Ignore an entry from before a change of the signing key: its receipt would not verify with the key that is published now.
-        return await shard.StatedBalancesAsync(Id, size, 1, cancellationToken) is [var newest]
+        return await shard.Reads.StatedBalancesAsync(Id, size, 1, cancellationToken) is [var newest]
             && newest.After == account?.Totals && newest.Place.Timestamp >= Since && newest.Place.Index > signer.Position
             ? newest.Place.Index
             : null;

@@ -15,7 +15,9 @@ namespace Synod.Engine.Ledgers;
 /// The block whose checkpoint is wanted; null for the newest. If the shard has no such block yet, the query throws a
 /// <see cref="NotYetException"/>.
 /// </param>
-public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = null) : ShardQuery<string?>, ILedgerQuestion<string?>
+[WireName("prove-checkpoint")]
+public sealed record ProveCheckpoint([Field(1)] int Shard, [Field(2)] ulong OldSize, [Field(3)] ulong? Height = null)
+    : ShardOperation<string?>, ILedgerQuestion<string?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-checkpoint";
@@ -24,20 +26,21 @@ public sealed record ProveCheckpoint(int Shard, ulong OldSize, ulong? Height = n
     public override bool IsUse => false;
 
     async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        ledger.FindShard(Shard) is { } shard ? await shard.AskAsync(this, cancellationToken) : null;
+        ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         // Confirm leadership first: a deposed leader may have a smaller tree than the caller has seen, which would look like lost entries.
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        var note = SignedNote.Parse(
-            await (Height is { } height ? shard.CheckpointAsync(height, cancellationToken) : shard.CheckpointAsync(cancellationToken)));
+        var note = SignedNote.Parse(await (Height is { } height
+            ? shard.Reads.CheckpointAsync(height, cancellationToken)
+            : shard.Reads.CheckpointAsync(cancellationToken)));
         var size = Checkpoint.Parse(note.Text).TreeSize;
         if (OldSize > size)
         {
             throw new NotYetException($"Shard {Shard} has only {size} entries, not {OldSize}.");
         }
 
-        return new CheckpointProof(OldSize, await shard.ProveGrowthAsync(OldSize, size, cancellationToken), note).ToString();
+        return new CheckpointProof(OldSize, await shard.Reads.ProveGrowthAsync(OldSize, size, cancellationToken), note).ToString();
     }
 }

@@ -31,12 +31,12 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
         // dated before the closing.
         var shard = ledger.ShardOf(Id);
         var past = new Past(Before, Array.ConvertAll(heads, ShardCut.After));
-        if (await shard.AskAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])
+        if (await shard.RunAsync(new ReadPast(new[] { Id }, past), cancellationToken) is not [{ Account.Totals: var totals }])
         {
             throw new RefusedException(new(RefusalCode.AccountNotFound, $"There is no account '{Id}'."));
         }
 
-        var known = await shard.AskAsync(new FindClosedBalance(Id, Before, OfPresentKey: MayState), cancellationToken);
+        var known = await shard.RunAsync(new FindClosedBalance(Id, Before, OfPresentKey: MayState), cancellationToken);
         if (known is not null || !MayState)
         {
             return known is { } found ? await ProveAsync(found) : null;
@@ -53,7 +53,7 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
     private async Task<ulong> StateAsync(IShard shard, Totals totals, CancellationToken cancellationToken)
     {
         var state = new StateClosedBalance(Id, Before, totals.DebitsPosted, totals.CreditsPosted);
-        return (await shard.SubmitAsync([state], cancellationToken))[0] switch
+        return (await shard.SubmitAsync([state], default, cancellationToken))[0] switch
         {
             CommandResult.Refused refused => throw new RefusedException(refused.Why),
             CommandResult.Failed failed => throw failed.Why,
@@ -68,12 +68,14 @@ public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool May
 public sealed record ClosedBalanceProof(string Receipt, bool IsNew);
 
 /// <summary>Finds the position of the newest entry that records an account's balance at a closed date; null for none.</summary>
-internal sealed record FindClosedBalance(AccountId Id, Timestamp Before, bool OfPresentKey) : ShardQuery<ulong?>
+[WireName("find-closed-balance")]
+internal sealed record FindClosedBalance([Field(1)] AccountId Id, [Field(2)] Timestamp Before, [Field(3)] bool OfPresentKey)
+    : ShardOperation<ulong?>
 {
-    internal override async ValueTask<ulong?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        var position = await shard.ClosedBalanceAsync(Id, Before, cancellationToken);
+        var position = await shard.Reads.ClosedBalanceAsync(Id, Before, cancellationToken);
         return OfPresentKey && position < shard.Read(state => state.Signers.Newest!.Position) ? null : position;
     }
 }

@@ -45,7 +45,7 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
         foreach (var some in _parts.Chunk(PartsAtOnce))
         {
             var receipts = await Task.WhenAll(some.Select(
-                part => ledger.Shards[part.Shard].AskAsync(new FindWitnessedReceipt(part.Position), cancellationToken).AsTask()));
+                part => ledger.Shards[part.Shard].RunAsync(new FindWitnessedReceipt(part.Position), cancellationToken).AsTask()));
             if (Array.IndexOf(receipts, null) is >= 0 and var unlisted)
             {
                 var shard = ledger.Shards[some[unlisted].Shard].Key;
@@ -70,8 +70,9 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
 public sealed record WitnessedProof(string? File, string? Problem);
 
 /// <summary>Builds the receipt of a committed entry, with the witnesses' cosignatures; null if the shard has no witnesses.</summary>
-internal sealed record FindWitnessedReceipt(ulong Position) : ShardQuery<string?>
+[WireName("find-witnessed-receipt")]
+internal sealed record FindWitnessedReceipt([Field(1)] ulong Position) : ShardOperation<string?>
 {
-    internal override ValueTask<string?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.WitnessedReceiptAsync(Position, cancellationToken);
+    internal override ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.Reads.WitnessedReceiptAsync(Position, cancellationToken);
 }

@@ -62,7 +62,7 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
             .Select(async group =>
             {
                 var indexes = group.ToArray();
-                var versions = await group.Key.ReadAccountsAsync([.. indexes.Select(i => Ids[i])], cancellationToken);
+                var versions = await group.Key.RunAsync(new ReadAccountVersions([.. indexes.Select(i => Ids[i])]), cancellationToken);
                 for (var i = 0; i < indexes.Length; i++)
                 {
                     read[indexes[i]] = (group.Key, versions[i]);

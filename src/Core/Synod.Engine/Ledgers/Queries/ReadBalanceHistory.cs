@@ -17,9 +17,11 @@ namespace Synod.Engine.Ledgers;
 /// <param name="TimeZone">The time zone in which days begin. This machine must know it.</param>
 /// <param name="Before">The <see cref="BalanceHistory.Next"/> of the page before; null for the first page.</param>
 /// <param name="Height">The <see cref="BalanceHistory.Height"/> of the page before, so that all pages are of one moment.</param>
+[WireName("read-balance-history")]
 public sealed record ReadBalanceHistory(
-    AccountId Id, bool IsByMonth, DateRange Dates, int Limit, string TimeZone, ulong? Before = null, ulong? Height = null)
-    : ShardQuery<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
+    [Field(1)] AccountId Id, [Field(2)] bool IsByMonth, [Field(3)] DateRange Dates, [Field(4)] int Limit, [Field(5)] string TimeZone,
+    [Field(6)] ulong? Before = null, [Field(7)] ulong? Height = null)
+    : ShardOperation<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
 {
     // Into how many parts a round splits a range of periods. More parts need fewer rounds, but more dates if postings are rare.
     private const int Parts = 4;
@@ -36,12 +38,12 @@ public sealed record ReadBalanceHistory(
     async ValueTask<BalanceHistory?> ILedgerQuestion<BalanceHistory?>.AnswerAsync(
         LedgerShards ledger, CancellationToken cancellationToken) => await ledger.AskAsync(new FindAccount(Id), cancellationToken) is null
         ? null
-        : await ledger.ShardOf(Id).AskAsync(this, cancellationToken);
+        : await ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 
-    internal override async ValueTask<BalanceHistory?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<BalanceHistory?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        if (await shard.FindStatementAsync(Id, Height, cancellationToken) is not { } head)
+        if (await shard.Reads.FindStatementAsync(Id, Height, cancellationToken) is not { } head)
         {
             return null;
         }
@@ -51,7 +53,7 @@ public sealed record ReadBalanceHistory(
         // Search one day or month beyond the current one, because a cross-shard posting gets its date from the deciding shard, whose clock
         // may be ahead.
         var end = (int)Math.Min(Before ?? ulong.MaxValue, (ulong)NumberOf(calendar.DayOf(shard.Read(state => state.HeadTimestamp))) + 2);
-        var steps = await FindStepsAsync(end, calendar, dates => shard.TotalsBeforeAsync(head, dates, cancellationToken));
+        var steps = await FindStepsAsync(end, calendar, dates => shard.Reads.TotalsBeforeAsync(head, dates, cancellationToken));
         return new BalanceHistory(
             head.Account, [.. steps.Take(Limit).Select(step => new BalanceStep(NameOf(step.First), step.Totals))],
             steps.Count > Limit ? (ulong)steps[Limit - 1].First : null, head.Seen.Height);

@@ -7,8 +7,9 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Shard">The shard's number.</param>
 /// <param name="From">The height of the first block, from 1.</param>
 /// <param name="Wait">How long to wait for that block.</param>
-public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
-    : ShardQuery<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+[WireName("read-blocks")]
+public sealed record ReadBlocks([Field(1)] int Shard, [Field(2)] ulong From, [Field(3)] TimeSpan Wait = default)
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-blocks";
@@ -30,7 +31,7 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
         var start = ledger.Time.GetTimestamp();
         for (var left = Wait; ;)
         {
-            var page = await shard.AskAsync(this with { Wait = AwaitGrowth.Shorten(left) }, cancellationToken);
+            var page = await shard.RunAsync(this with { Wait = AwaitGrowth.Shorten(left) }, cancellationToken);
             left = Wait - ledger.Time.GetElapsedTime(start);
 
             // Stop when less than a millisecond is left. Timers count whole milliseconds, so a shorter wait would become a busy loop.
@@ -41,15 +42,15 @@ public sealed record ReadBlocks(int Shard, ulong From, TimeSpan Wait = default)
         }
     }
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var (height, size) = shard.Read(state => (state.Height, state.TreeSize));
-        if (height < From && await shard.GrowthAsync(size, Wait, cancellationToken))
+        if (height < From && await shard.Reads.GrowthAsync(size, Wait, cancellationToken))
         {
             height = shard.Read(state => state.Height);
         }
 
-        return BlockPage.Encode(await shard.ReadPageAsync(From, height, cancellationToken));
+        return BlockPage.Encode(await shard.Reads.ReadPageAsync(From, height, cancellationToken));
     }
 }

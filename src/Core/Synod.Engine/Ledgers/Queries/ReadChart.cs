@@ -10,7 +10,7 @@ public sealed record ReadChart : ILedgerQuestion<ChartView>
 
     async ValueTask<ChartView> ILedgerQuestion<ChartView>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        var charts = await ledger.AskEachAsync(new FindRecordedChart(), cancellationToken);
+        var charts = await ledger.RunOnEachAsync(new FindRecordedChart(), cancellationToken);
         var (first, declaration) = charts[0];
         return new ChartView(first, Array.TrueForAll(charts, other => other.Chart.Equals(first))) { Declaration = declaration };
     }

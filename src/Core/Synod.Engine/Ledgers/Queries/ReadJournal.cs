@@ -10,8 +10,10 @@ namespace Synod.Engine.Ledgers;
 /// <param name="After">The <see cref="JournalPage.Next"/> of the page before; null for the first.</param>
 /// <param name="Limit">At most this many transactions, 1 to 1,000.</param>
 /// <param name="Heights">The <see cref="JournalPage.Heights"/> of the page before, so that all pages are of one moment.</param>
-public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, IReadOnlyList<ulong>? Heights = null)
-    : ShardQuery<JournalPage>, ILedgerQuestion<JournalPage>
+[WireName("read-journal")]
+public sealed record ReadJournal(
+    [Field(1)] DateRange Dates, [Field(2)] ChainPlace? After, [Field(3)] int Limit, [Field(4)] IReadOnlyList<ulong>? Heights = null)
+    : ShardOperation<JournalPage>, ILedgerQuestion<JournalPage>
 {
     /// <inheritdoc/>
     public string Kind => "read-journal";
@@ -28,9 +30,9 @@ public sealed record ReadJournal(DateRange Dates, ChainPlace? After, int Limit, 
         ledger.RequireOnePerShard(Heights?.Count);
 
         // Copy the heights into an array, because not every list type can be serialized for another silo.
-        return JournalPage.Merge(await ledger.AskEachAsync(this with { Heights = Heights?.ToArray() }, cancellationToken), Limit);
+        return JournalPage.Merge(await ledger.RunOnEachAsync(this with { Heights = Heights?.ToArray() }, cancellationToken), Limit);
     }
 
-    internal override ValueTask<JournalPage> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.ReadJournalAsync(Dates, After, Limit, Heights?[shard.Key.Number], cancellationToken);
+    internal override ValueTask<JournalPage> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.Reads.ReadJournalAsync(Dates, After, Limit, Heights?[shard.Key.Number], cancellationToken);
 }

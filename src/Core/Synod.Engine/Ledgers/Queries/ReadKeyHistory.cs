@@ -5,15 +5,16 @@ namespace Synod.Engine.Ledgers;
 /// <summary>
 /// A file of trusted keys that verifies every checkpoint of the ledger, old or new (docs/reference/formats.md, "Change of key").
 /// </summary>
-public sealed record ReadKeyHistory : ShardQuery<string>, ILedgerQuestion<string>
+[WireName("read-key-history")]
+public sealed record ReadKeyHistory : ShardOperation<string>, ILedgerQuestion<string>
 {
     /// <inheritdoc/>
     public string Kind => "read-key-history";
 
     async ValueTask<string> ILedgerQuestion<string>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
-        string.Concat(await ledger.AskEachAsync(this, cancellationToken));
+        string.Concat(await ledger.RunOnEachAsync(this, cancellationToken));
 
-    internal override async ValueTask<string> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return shard.Read(state => state.Signers.ToTrustedKeys());

@@ -4,8 +4,9 @@ namespace Synod.Engine.Ledgers;
 
 /// <summary>All versions of a transaction's metadata, oldest first; null if there is no such transaction.</summary>
 /// <param name="Id">The transaction.</param>
-public sealed record ReadMetadataVersions(TransactionId Id)
-    : ShardQuery<IReadOnlyList<MetadataVersion>?>, ILedgerQuestion<IReadOnlyList<MetadataVersion>?>
+[WireName("read-metadata-versions")]
+public sealed record ReadMetadataVersions([Field(1)] TransactionId Id)
+    : ShardOperation<IReadOnlyList<MetadataVersion>?>, ILedgerQuestion<IReadOnlyList<MetadataVersion>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-metadata-versions";
@@ -14,27 +15,28 @@ public sealed record ReadMetadataVersions(TransactionId Id)
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         await ledger.ConfirmAsync(cancellationToken);
-        return await ledger.FindShardAsync(Id, cancellationToken) is { } home ? await home.AskAsync(this, cancellationToken) : null;
+        return await ledger.FindShardAsync(Id, cancellationToken) is { } home ? await home.RunAsync(this, cancellationToken) : null;
     }
 
-    internal override async ValueTask<IReadOnlyList<MetadataVersion>?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<MetadataVersion>?> ExecuteAsync(
+        ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
-        if (await shard.PlaceOfAsync(Id, cancellationToken) is not { } place)
+        if (await shard.Reads.PlaceOfAsync(Id, cancellationToken) is not { } place)
         {
             return null;
         }
 
-        var entries = await shard.VersionsOfAsync(place, cancellationToken);
+        var entries = await shard.Reads.VersionsOfAsync(place, cancellationToken);
         var versions = new MetadataVersion[entries.Count];
         for (var revision = 0; revision < versions.Length; revision++)
         {
             var index = entries[^(revision + 1)];
-            var block = await shard.Blocks.OfEntryAsync(index, cancellationToken);
+            var block = await shard.Reads.Blocks.OfEntryAsync(index, cancellationToken);
             versions[revision] = new MetadataVersion(
                 revision, block.Place(shard.Key.Number, index), block.MetadataOf(index),
                 block.AttachmentOf(index) is { } attachment ? attachment.Salt.ToArray() : default(ReadOnlyMemory<byte>?),
-                await shard.AuthorOfAsync(block.Row, index, cancellationToken));
+                await shard.Reads.AuthorOfAsync(block.Row, index, cancellationToken));
         }
 
         return versions;

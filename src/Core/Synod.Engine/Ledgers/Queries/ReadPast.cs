@@ -8,8 +8,9 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="Ids">The accounts.</param>
 /// <param name="Past">The effective date, and how much of each shard's chain to include.</param>
-public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
-    : ShardQuery<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
+[WireName("read-past")]
+public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)] Past Past)
+    : ShardOperation<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
 {
     /// <inheritdoc/>
     public string Kind => "read-past";
@@ -38,12 +39,12 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
         return new PastAccounts(await ReadAsync(ledger, known, cancellationToken), known);
     }
 
-    internal override async ValueTask<IReadOnlyList<AccountView?>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<AccountView?>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var cut = Past.Known[shard.Key.Number];
-        return shard.FindFork(new ShardPosition(cut.Last, cut.Timeline)) is null
-            ? await shard.ReadPastAsync(Ids, Past.Before, cut.Size, cancellationToken)
+        return shard.Reads.FindFork(new ShardPosition(cut.Last, cut.Timeline)) is null
+            ? await shard.Reads.ReadPastAsync(Ids, Past.Before, cut.Size, cancellationToken)
             : throw new HistoryLostException(
                 "The ledger was recovered with data loss, and has lost entries that the earlier response included.");
     }
@@ -65,9 +66,9 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
         var last = heads.ToArray();
         await Task.WhenAll(Ids.GroupBy(ledger.ShardOf).Select(async group =>
         {
-            await group.Key.ConfirmAsync(cancellationToken);
+            await group.Key.RunAsync(ConfirmLeadership.Instance, cancellationToken);
             await ledger.Across.Reconciler.ReconcileAsync(group.Key, [.. group], cancellationToken);
-            last[group.Key.Key.Number] = await group.Key.HeadAsync(cancellationToken);
+            last[group.Key.Key.Number] = await group.Key.RunAsync(ReadHead.Instance, cancellationToken);
         }));
         return [.. last.Select((end, i) => new ShardCut(first[i].Entries, heads[i].Entries, end.Entries) { Timeline = end.Timeline })];
     }
@@ -83,8 +84,8 @@ public sealed record ReadPast(IReadOnlyList<AccountId> Ids, Past Past)
             var indexes = group.ToArray();
             var cut = known[group.Key.Key.Number];
             var question = new ReadPast([.. indexes.Select(i => Ids[i])], Past with { Known = known });
-            var read = await shard.AskAsync(question, cancellationToken);
-            var divided = await shard.AskAsync(new FindCutLegs(sizes, cut.First, cut.Last), cancellationToken);
+            var read = await shard.RunAsync(question, cancellationToken);
+            var divided = await shard.RunAsync(new FindCutLegs(sizes, cut.First, cut.Last), cancellationToken);
             var legs = Array.FindAll(divided, leg => leg.EffectiveAt < Past.Before);
             for (var i = 0; i < indexes.Length; i++)
             {

@@ -15,10 +15,11 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Height">
 /// The height of <see cref="StatementPage.Seen"/> on the page before, so that all pages are of one moment; null for now.
 /// </param>
+[WireName("read-statement")]
 public sealed record ReadStatement(
-    AccountId Id, ulong? Place, int Limit, bool IsOldestFirst = false, DateRange? Dates = null,
-    ReadConsistency Consistency = ReadConsistency.Strong, ulong? Height = null)
-    : ShardQuery<StatementPage?>, ILedgerQuestion<StatementPage?>
+    [Field(1)] AccountId Id, [Field(2)] ulong? Place, [Field(3)] int Limit, [Field(4)] bool IsOldestFirst = false,
+    [Field(5)] DateRange? Dates = null, [Field(6)] ReadConsistency Consistency = ReadConsistency.Strong, [Field(7)] ulong? Height = null)
+    : ShardOperation<StatementPage?>, ILedgerQuestion<StatementPage?>
 {
     /// <summary>The maximum number of lines in a page.</summary>
     public const int MaxLimit = 1_000;
@@ -33,22 +34,22 @@ public sealed record ReadStatement(
     {
         var shard = ledger.ShardOf(Id);
         var page = Consistency == ReadConsistency.Local
-            ? await shard.AskAsync(this, cancellationToken)
+            ? await shard.RunAsync(this, cancellationToken)
             : await ledger.Across.ReadAsync(
-                () => shard.AskAsync(this, cancellationToken),
+                () => shard.RunAsync(this, cancellationToken),
                 page => page is null ? [] : [SeenLegs.Of(shard.Key.Number, page.Account, page.Holds, page.Legs)], cancellationToken);
         return page is null || page.Lines.All(line => line.Home is null)
             ? page
             : page with { Lines = await WithReferencesAsync(page.Lines, ledger, cancellationToken) };
     }
 
-    internal override async ValueTask<StatementPage?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<StatementPage?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(Consistency, cancellationToken);
-        return await shard.FindStatementAsync(Id, Height, cancellationToken) is not { } head ? null
-            : Dates is { } dates ? await shard.ReadDatedStatementAsync(head, dates, Place, Limit, cancellationToken)
-            : IsOldestFirst ? await shard.ReadStatementFromAsync(head, Place ?? 0, Limit, cancellationToken)
-            : await shard.ReadStatementBeforeAsync(head, Place ?? head.Size, Limit, cancellationToken);
+        return await shard.Reads.FindStatementAsync(Id, Height, cancellationToken) is not { } head ? null
+            : Dates is { } dates ? await shard.Reads.ReadDatedStatementAsync(head, dates, Place, Limit, cancellationToken)
+            : IsOldestFirst ? await shard.Reads.ReadStatementFromAsync(head, Place ?? 0, Limit, cancellationToken)
+            : await shard.Reads.ReadStatementBeforeAsync(head, Place ?? head.Size, Limit, cancellationToken);
     }
 
     /// <summary>
@@ -63,7 +64,7 @@ public sealed record ReadStatement(
             .Select(async home =>
             {
                 var ids = home.Select(i => ((HoldCommitted)lines[i].Entry).Id).ToArray();
-                var references = await ledger.Shards[home.Key].AskAsync(new FindReferences(ids), cancellationToken);
+                var references = await ledger.Shards[home.Key].RunAsync(new FindReferences(ids), cancellationToken);
                 foreach (var (i, reference) in home.Zip(references))
                 {
                     described[i] = lines[i] with { Reference = reference };
@@ -78,18 +79,19 @@ public sealed record ReadStatement(
 /// empty reference.
 /// </summary>
 /// <param name="Ids">The transactions.</param>
-internal sealed record FindReferences(IReadOnlyList<TransactionId> Ids) : ShardQuery<IReadOnlyList<Reference>>
+[WireName("find-references")]
+internal sealed record FindReferences([Field(1)] IReadOnlyList<TransactionId> Ids) : ShardOperation<IReadOnlyList<Reference>>
 {
     public override bool ReadsHistory => true;
 
-    internal override async ValueTask<IReadOnlyList<Reference>> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<Reference>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var references = new List<Reference>(Ids.Count);
         foreach (var some in Ids.Chunk(ChosenBlocks.ReadAhead))
         {
-            var creations = await shard.CreationsOfAsync(some, cancellationToken);
-            var found = await new OriginalReferences(shard).ForLinesAsync(creations.Values, cancellationToken);
+            var creations = await shard.Reads.CreationsOfAsync(some, cancellationToken);
+            var found = await new OriginalReferences(shard.Reads).ForLinesAsync(creations.Values, cancellationToken);
             references.AddRange(some.Select(id => found.GetValueOrDefault(id)));
         }
 

@@ -13,8 +13,9 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
-public sealed record SumAccounts(SumFilter Filter, string? Match = null)
-    : ShardQuery<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
+[WireName("sum-accounts")]
+public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string? Match = null)
+    : ShardOperation<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
 {
     /// <summary>The maximum value of <see cref="SumFilter.Parts"/>. No account id is long enough to have more parts.</summary>
     public const int MaxParts = AccountId.MaxLength;
@@ -59,7 +60,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         {
             // A first pass, which may be slow but fills the shards' caches. The second pass is then quick, which matters because all
             // entries recorded during it must be read.
-            await ledger.AskEachAsync(this, cancellationToken);
+            await ledger.RunOnEachAsync(this, cancellationToken);
         }
 
         var (sums, before) = await SumShardsAsync(ledger, cancellationToken);
@@ -74,7 +75,7 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
         var unposted = await Task.WhenAll(shards.Select(shard => PostDecidedLegsAsync(ledger, shard, cancellationToken)));
         var sizes = Array.ConvertAll(sums, shard => shard.Size);
         var posted = await Task.WhenAll(shards.Select(
-            (shard, number) => shard.AskAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
+            (shard, number) => shard.RunAsync(new FindCutLegs(sizes, before?[number]), cancellationToken).AsTask()));
 
         // A leg is in both lists if its shard has resumed writing in between.
         var legs = posted.Zip(unposted, (found, missing) =>
@@ -90,8 +91,8 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
             && id.Value.StartsWith(Filter.Prefix, StringComparison.Ordinal) && pattern?.Fits(id.AsSpan()) != false;
     }
 
-    internal override ValueTask<ShardSums> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
+    internal override ValueTask<ShardSums> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.Reads.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>The decided legs that the shard has not posted, because it cannot write.</returns>
     private static async Task<PostedLeg[]> PostDecidedLegsAsync(LedgerShards ledger, IShard shard, CancellationToken cancellationToken)
@@ -115,14 +116,14 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     {
         if (ledger.Shards.Count == 1 || Filter.At is not null)
         {
-            return (await ledger.AskEachAsync(this, cancellationToken), null);
+            return (await ledger.RunOnEachAsync(this, cancellationToken), null);
         }
 
         // A read replica cannot confirm leadership or pause writes, so it cannot add up the shards at one instant.
         if (ledger.Shards[0] is Shard { Role: ReplicaRole })
         {
             var before = Array.ConvertAll(await ledger.Across.HeadsAsync(cancellationToken), head => head.Entries);
-            return (await ledger.AskEachAsync(this, cancellationToken), before);
+            return (await ledger.RunOnEachAsync(this, cancellationToken), before);
         }
 
         var sums = await SumAtOneInstantAsync(ledger, cancellationToken);
@@ -154,9 +155,9 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
     /// <returns>The sums of each shard; null if any shard has grown.</returns>
     private async Task<ShardSums[]?> TrySumAsync(LedgerShards ledger, TimeSpan pause, CancellationToken cancellationToken)
     {
-        var sizes = await ledger.AskEachAsync(new MeasureShard(pause), cancellationToken);
+        var sizes = await ledger.RunOnEachAsync(new MeasureShard(pause), cancellationToken);
         var sums = await Task.WhenAll(ledger.Shards.Zip(
-            sizes, (shard, size) => shard.AskAsync(new SumIfUnchanged(Filter, size, Match), cancellationToken).AsTask()));
+            sizes, (shard, size) => shard.RunAsync(new SumIfUnchanged(Filter, size, Match), cancellationToken).AsTask()));
         return sums.Any(shard => shard is null) ? null : [.. sums.OfType<ShardSums>()];
     }
 
@@ -192,10 +193,11 @@ public sealed record SumAccounts(SumFilter Filter, string? Match = null)
 
 /// <summary>Asks a shard how many entries it has. This is step 1 of adding up all shards at one instant.</summary>
 /// <param name="Pause">For how long at most the shard then starts no new block, so that its size stays the same; zero for no pause.</param>
-internal sealed record MeasureShard(TimeSpan Pause) : ShardQuery<ShardSize>
+[WireName("measure-shard")]
+internal sealed record MeasureShard([Field(1)] TimeSpan Pause) : ShardOperation<ShardSize>
 {
-    internal override ValueTask<ShardSize> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.Sums.MeasureAsync(Pause, cancellationToken);
+    internal override ValueTask<ShardSize> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.Reads.Sums.MeasureAsync(Pause, cancellationToken);
 }
 
 /// <summary>
@@ -205,11 +207,13 @@ internal sealed record MeasureShard(TimeSpan Pause) : ShardQuery<ShardSize>
 /// <param name="Filter">Which accounts, and which of their postings.</param>
 /// <param name="Size">The shard's answer to step 1.</param>
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
-internal sealed record SumIfUnchanged(SumFilter Filter, ShardSize Size, string? Match = null) : ShardQuery<ShardSums?>
+[WireName("sum-if-unchanged")]
+internal sealed record SumIfUnchanged([Field(1)] SumFilter Filter, [Field(2)] ShardSize Size, [Field(3)] string? Match = null)
+    : ShardOperation<ShardSums?>
 {
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    internal override ValueTask<ShardSums?> AnswerAsync(ShardReads shard, CancellationToken cancellationToken) =>
-        shard.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
+    internal override ValueTask<ShardSums?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.Reads.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }

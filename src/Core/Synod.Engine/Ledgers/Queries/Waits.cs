@@ -38,8 +38,8 @@ public sealed record AwaitBlock(int Shard, ulong Height, TimeSpan Wait) : ILedge
             return false;
         }
 
-        var head = await shard.HeadAsync(cancellationToken);
+        var head = await shard.RunAsync(ReadHead.Instance, cancellationToken);
         return head.Seen.Height >= Height
-            || await shard.AskAsync(new AwaitGrowth(head.Entries, AwaitGrowth.Shorten(Wait)), cancellationToken);
+            || await shard.RunAsync(new AwaitGrowth(head.Entries, AwaitGrowth.Shorten(Wait)), cancellationToken);
     }
 }

@@ -20,7 +20,7 @@ public sealed partial class Webhooks
         {
             var shard = (await _find(ledger, cancellationToken)).Shards[failed.Shard];
             var question = new ReadShardEvents(state.Webhook.Filter, failed.Index, Limit: 1, MostLookedAt: 1, failed.Timeline);
-            var read = await shard.AskAsync(question, cancellationToken);
+            var read = await shard.RunAsync(question, cancellationToken);
             return read.IsLost || read.Timeline != failed.Timeline ? throw new HistoryLostException(
                 "The event was lost in a recovery with data loss.")
                 : read.Events is [var happened, ..] ? happened

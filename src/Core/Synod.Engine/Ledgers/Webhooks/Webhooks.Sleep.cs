@@ -23,7 +23,7 @@ public sealed partial class Webhooks
     /// </summary>
     internal static async Task<bool> HasWorkAsync(Shard shard, CancellationToken cancellationToken)
     {
-        var webhooks = WebhookSettings.Read(await shard.SettingsAsync(cancellationToken), WebhookUrls.Undecrypted);
+        var webhooks = WebhookSettings.Read(await shard.RunAsync(ListSettings.Instance, cancellationToken), WebhookUrls.Undecrypted);
         foreach (var state in webhooks.Where(state => !state.Progress.IsDead))
         {
             if (state.Failed.Any(failed => !failed.IsGivenUp) || await HasEventAsync(shard, state, cancellationToken))
@@ -39,7 +39,7 @@ public sealed partial class Webhooks
     {
         for (var at = ShardPositions.Split(state.Progress.Next).FirstOrDefault(); ;)
         {
-            var page = await shard.AskAsync(
+            var page = await shard.RunAsync(
                 new ReadShardEvents(state.Webhook.Filter, at.Entries, Limit: 1, ShardReads.MaxLookedAt, at.Timeline), cancellationToken);
             if (page.Events.Count > 0 || page is { IsLost: false, Last: null })
             {

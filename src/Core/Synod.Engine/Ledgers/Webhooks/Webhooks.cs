@@ -129,7 +129,7 @@ public sealed partial class Webhooks
             {
                 if (await ChangeAsync(shards, WebhookSettings.NameOf(name), "", state.Created, cancellationToken) is not null)
                 {
-                    var parts = (await shards.Shards[0].SettingsAsync(cancellationToken))
+                    var parts = (await shards.Shards[0].RunAsync(ListSettings.Instance, cancellationToken))
                         .Where(setting => WebhookSettings.IsPartOf(name, setting.Name));
                     await ChangeAsync(shards, parts.Select(part => new ChangeSetting(part.Name, "", part.Position)), cancellationToken);
                     return state;
@@ -192,8 +192,8 @@ public sealed partial class Webhooks
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         var first = ledger.Shards[0];
-        var settings = await first.SettingsAsync(cancellationToken);
-        var copyStart = WebhookSettings.MayHavePlainUrl(settings) ? await first.AskAsync(new FindCopyStart(), cancellationToken) : 0;
+        var settings = await first.RunAsync(ListSettings.Instance, cancellationToken);
+        var copyStart = WebhookSettings.MayHavePlainUrl(settings) ? await first.RunAsync(new FindCopyStart(), cancellationToken) : 0;
         return (settings, new WebhookUrls(ledger.Info.Name, _signer.Keys.Cipher, copyStart));
     }
 
@@ -238,7 +238,7 @@ public sealed partial class Webhooks
         LedgerShards ledger, IEnumerable<ChangeSetting> changes, CancellationToken cancellationToken)
     {
         ChangeSetting[] all = [.. changes];
-        var results = all.Length == 0 ? [] : await ledger.Shards[0].SubmitAsync(all, cancellationToken);
+        var results = all.Length == 0 ? [] : await ledger.Shards[0].SubmitAsync(all, default, cancellationToken);
         return results.OfType<CommandResult.Failed>().FirstOrDefault() is { } failed ? throw failed.Why : results;
     }
 }

@@ -99,6 +99,21 @@ internal sealed partial class ShardChain(
         }
     }
 
+    /// <summary>The current state of accounts. Unknown accounts are left out.</summary>
+    public IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId> ids) => Read(state =>
+    {
+        var accounts = new List<ListedAccount>(2);
+        foreach (var id in ids)
+        {
+            if (state.TryGetAccount(id, out var account))
+            {
+                accounts.Add(ListedAccount.Of(state, account));
+            }
+        }
+
+        return accounts;
+    });
+
     /// <summary>Completes when the shard's tree has more entries than this, or when the chain ends.</summary>
     /// <exception cref="TimeoutException">Neither happened within <paramref name="wait"/>.</exception>
     public async Task GrowthAsync(ulong size, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)

@@ -29,31 +29,6 @@ internal sealed partial class ShardReads
         return await ViewAsync(then, new Seen(Key.Number, row.Height, row.Hash), cancellationToken);
     }
 
-    /// <inheritdoc cref="IShard.ReadAccountsAsync"/>
-    public async ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken)
-    {
-        await ReadyAsync(ReadConsistency.Strong, cancellationToken);
-        var (found, seen, size) = _chain.Read(s => (accounts.Select(id => PresentAccount.FindIn(s, id)).ToArray(), SeenIn(s), s.TreeSize));
-        await PrefetchAsync(found.Select(one => one?.Account), cancellationToken);
-        var versions = new List<AccountVersion>(accounts.Count);
-        foreach (var present in found)
-        {
-            if (present is not { Account: var account, Place: var place })
-            {
-                versions.Add(new AccountVersion(null, 0));
-                continue;
-            }
-
-            var lines = await _chain.Index.StatementAsync(Key, new AccountRef(account.Id, place), size, 1, cancellationToken);
-            var view = await ViewAsync(present, seen, cancellationToken);
-            var changed = account.Change?.Index ?? account.OpenedAt;
-            versions.Add(new AccountVersion(view, lines is [var last] ? Math.Max(last.Index, changed) : changed));
-        }
-
-        return versions;
-    }
-
     /// <summary>
     /// Builds the view of an account's current state. It includes the amounts set aside for undecided cross-shard transactions, the grants
     /// (credits that expire) and the debit limits.
@@ -101,7 +76,8 @@ internal sealed partial class ShardReads
         return new AccountView(account, openedAt, block.MetadataOf(index), salt, seen);
     }
 
-    private ValueTask<int> PrefetchAsync(IEnumerable<Account?> accounts, CancellationToken cancellationToken) => _blocks.PrefetchAsync(
+    /// <summary>Loads the blocks that the views of these accounts need, all at once.</summary>
+    public ValueTask<int> PrefetchAsync(IEnumerable<Account?> accounts, CancellationToken cancellationToken) => _blocks.PrefetchAsync(
         [.. accounts.SelectMany(account => new[] { account?.OpenedAt, account?.Change?.MetadataIndex }).OfType<ulong>()],
         cancellationToken);
 

@@ -84,15 +84,16 @@ internal sealed partial class ShardReads
 /// <summary>
 /// Lists a shard's recoveries with data loss, oldest first. In each result, <see cref="Setback.KeptEntries"/> has only this shard's number.
 /// </summary>
-internal sealed record ListDataLosses : ShardQuery<Setback[]>
+[WireName("list-data-losses")]
+internal sealed record ListDataLosses : ShardOperation<Setback[]>
 {
-    internal override async ValueTask<Setback[]> AnswerAsync(ShardReads shard, CancellationToken cancellationToken)
+    internal override async ValueTask<Setback[]> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var setbacks = new List<Setback>();
         foreach (var signer in shard.Read(state => state.Signers).Setbacks())
         {
-            var entry = (await shard.Blocks.OfEntryAsync(signer.Position, cancellationToken)).Entry(signer.Position);
+            var entry = (await shard.Reads.Blocks.OfEntryAsync(signer.Position, cancellationToken)).Entry(signer.Position);
             setbacks.Add(new Setback(signer.Timeline, entry.Timestamp, new([signer.Position])));
         }
 

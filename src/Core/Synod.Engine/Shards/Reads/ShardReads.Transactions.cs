@@ -5,41 +5,8 @@ namespace Synod.Engine.Shards;
 /// <content>Transactions by id.</content>
 internal sealed partial class ShardReads
 {
-    /// <inheritdoc cref="IShard.FindTransactionAsync"/>
-    public async ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken)
-    {
-        await ReadyAsync(consistency, cancellationToken);
-        var (seen, size) = _chain.Read(s => (SeenIn(s), s.TreeSize));
-        if (await PlaceOfAsync(id, cancellationToken) is not { } place)
-        {
-            return null;
-        }
-
-        var view = await ViewAsync(place, seen, size, cancellationToken);
-        var original = await new OriginalReferences(this).OfAsync(view.Creation, cancellationToken);
-        return view with
-        {
-            Accounts = AccountsOf(BlockAnswers.IdsOf(view.Creation.Transfers)),
-            Assets = await AssetsOfAsync(view.Creation, cancellationToken),
-            OriginalReference = original,
-        };
-    }
-
-    /// <summary>The current state of accounts. Unknown accounts are left out.</summary>
-    public IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId> ids) => _chain.Read(s =>
-    {
-        var accounts = new List<ListedAccount>(2);
-        foreach (var id in ids)
-        {
-            if (s.TryGetAccount(id, out var account))
-            {
-                accounts.Add(ListedAccount.Of(s, account));
-            }
-        }
-
-        return accounts;
-    });
+    /// <inheritdoc cref="ShardChain.AccountsOf"/>
+    public IReadOnlyList<ListedAccount> AccountsOf(IEnumerable<AccountId> ids) => _chain.AccountsOf(ids);
 
     /// <summary>
     /// Returns the asset of an account that exists on this shard; otherwise null, even if the chart of accounts defines an asset for that

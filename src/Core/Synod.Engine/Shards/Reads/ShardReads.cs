@@ -49,6 +49,9 @@ internal sealed partial class ShardReads
     /// <summary>The chain's blocks.</summary>
     public ChosenBlocks Blocks => _blocks;
 
+    /// <inheritdoc cref="EarlierTransactions"/>
+    public EarlierTransactions Earlier => _earlier;
+
     /// <summary>How many bytes this shard may contribute to a page that is merged from all shards (see <see cref="PageSize"/>).</summary>
     public int PageRoom => PageSize.OfShard(_chain.Read(s => s.Shards));
 
@@ -80,17 +83,6 @@ internal sealed partial class ShardReads
         var aborts = await _earlier.LastAbortsAsync(ids, cancellationToken);
         return aborts.Count == 0 ? new int[ids.Count] : [.. ids.Select(id => aborts.GetValueOrDefault(id).Attempt)];
     }
-
-    /// <summary>
-    /// Delivers the results of a committed block's commands. For an idempotent retry, the result is read from the block that has the
-    /// original entry.
-    /// </summary>
-    public ValueTask AnswerAsync(PendingBlock pending, CancellationToken cancellationToken) => pending.AnswerAsync(
-        Key.Number, AccountsOf, async index =>
-        {
-            var block = await _blocks.OfEntryAsync(index, cancellationToken);
-            return new CommandResult.Done(block.Place(Key.Number, index), IsRepeat: true) { Leaf = block.Leaf(index) };
-        });
 
     /// <summary>Returns the height and hash of the newest block in the given state.</summary>
     public Seen SeenIn(ShardState state) => new(Key.Number, state.Height, state.HeadHash);
@@ -126,9 +118,6 @@ internal sealed partial class ShardReads
         }
     }
 
-    /// <inheritdoc cref="ILeadership.ThrowIfUnavailable"/>
-    public void ThrowIfUnavailable() => _leadership.ThrowIfUnavailable();
-
     /// <summary>Returns the block as of which a page of a list is read, and the number of entries up to the end of that block.</summary>
     /// <param name="height">The height that the list's first page used; null for the newest block.</param>
     /// <param name="cancellationToken">Stops the reading.</param>
@@ -151,14 +140,6 @@ internal sealed partial class ShardReads
         return (seen, size);
     }
 
-    /// <inheritdoc cref="ILeadership.ExpireDueAsync"/>
-    public ValueTask ExpireDueAsync(Func<Reservation, bool> isWanted, CancellationToken cancellationToken) =>
-        _leadership.ExpireDueAsync(isWanted, cancellationToken);
-
-    /// <inheritdoc cref="ILeadership.MoveAsync"/>
-    public ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken) =>
-        _leadership.MoveAsync(revision, set, cancellationToken);
-
     /// <summary>The size of the tree after a block.</summary>
     public static ulong EndOf(BlockRow block) => block.FirstIndex + (ulong)block.EntryCount;
 
@@ -178,10 +159,6 @@ internal interface ILeadership
     /// <summary>The store's signing keys.</summary>
     SigningKeys Keys { get; }
 
-    /// <summary>Throws unless the shard answers both reads and commands.</summary>
-    /// <exception cref="UnavailableException">The shard does not answer, or is read-only.</exception>
-    void ThrowIfUnavailable();
-
     /// <summary>Throws unless the shard answers reads.</summary>
     /// <exception cref="UnavailableException">The shard does not answer.</exception>
     void ThrowIfUnreadable();
@@ -196,20 +173,4 @@ internal interface ILeadership
     /// </summary>
     /// <exception cref="NotYetException">There is no such block, or the time is in the future.</exception>
     ValueTask ReachAsync(AsOf asOf, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Expires now those overdue pending transactions that a reader wants, so that other shards can release their legs without waiting for
-    /// the regular expiry. A shard that cannot write leaves them open.
-    /// </summary>
-    ValueTask ExpireDueAsync(Func<Reservation, bool> isWanted, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Takes part in a change of the store's acceptors: moves the shard to the next set of acceptors, by recording that set in its chain.
-    /// It does so only once the change can no longer be cancelled. The store's plan, its record of the change, is reloaded first if this
-    /// process has a revision older than <paramref name="revision"/>.
-    /// </summary>
-    /// <returns>
-    /// The height and hash of the last block that a set of acceptors older than <paramref name="set"/> decided; height 0 if there is none.
-    /// </returns>
-    ValueTask<(ulong Slot, Proofs.Hash256 Hash)> MoveAsync(int revision, int set, CancellationToken cancellationToken);
 }

@@ -39,7 +39,7 @@ internal sealed class CommandSender(
     /// </summary>
     public Func<(LeaderTime Reading, long At)?> FindBorrowed { get; init; } = () => null;
 
-    /// <inheritdoc cref="IShard.SubmitAsync(IReadOnlyList{Command}, Validity, CancellationToken)"/>
+    /// <inheritdoc cref="IShard.SubmitAsync"/>
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
@@ -167,7 +167,7 @@ internal sealed class CommandSender(
         var reading = FindOwnReading();
         if (reading is null)
         {
-            var head = await shard.HeadAsync(cancellationToken);
+            var head = await shard.RunAsync(ReadHead.Instance, cancellationToken);
             reading = new Reading(head.Now, time.GetTimestamp());
             _reading = reading;
         }
@@ -202,7 +202,7 @@ internal sealed class CommandSender(
             try
             {
                 // Once a block at or after the expiry is chosen, no later leader can execute the attempt, even if its clock is behind.
-                await shard.ReachAsync(expiry, cancellationToken);
+                await shard.RunAsync(new ReachTime(expiry), cancellationToken);
                 return;
             }
             catch (NotYetException)

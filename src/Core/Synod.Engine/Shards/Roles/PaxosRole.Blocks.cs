@@ -303,7 +303,7 @@ internal sealed partial class PaxosRole
 
     private async ValueTask RespondAsync(CancellationToken cancellationToken)
     {
-        await _reads.AnswerAsync(_unanswered!, cancellationToken);
+        await _unanswered!.AnswerAsync(shard.Key.Number, _chain, _blocks, cancellationToken);
         _unanswered = null;
     }
 

@@ -83,7 +83,7 @@ internal sealed class ReplicaRole(ShardIncarnation shard, ShardParts parts) : IS
     /// <exception cref="StoreException">Some of the metadata may be left.</exception>
     public async ValueTask EraseAsync(MetadataErased erased)
     {
-        if (!await shard.TryRepeatErasureAsync(erased))
+        if (!await shard.Eraser.TryRepeatAsync(erased))
         {
             throw new StoreException($"The remains of the metadata of the {erased.Owner} cannot be destroyed now.");
         }

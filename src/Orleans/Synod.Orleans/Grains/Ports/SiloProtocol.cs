@@ -11,11 +11,11 @@ public static class SiloProtocol
     /// <list type="bullet">
     /// <item>silos call a new method of each other's grains, or one with other parameters, unless the called silo's
     /// <see cref="LedgerMark"/> advertises it;</item>
-    /// <item>a field of a serialized type, or of a <see cref="ShardQuery"/>, is removed, moved, or changes its meaning;</item>
+    /// <item>an alias changes, or a field is removed, gets another number or default, or changes its meaning;</item>
     /// <item>a shard's silo is found in another way (<see cref="ShardLocations"/>), unless all silos advertise support for it.</item>
     /// </list>
-    /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new query, or a value with a
-    /// default at the end of one: an older silo refuses the queries and values that it does not know (<see cref="QueryCodec"/>).
+    /// A field that is added at the end of a surrogate, and may be missing, needs no new number. Nor does a new command or
+    /// <see cref="ShardOperation"/>, or a new field of one: an older silo refuses the calls that use it (<see cref="ShardCallCodec"/>).
     /// </summary>
     public const int Version = 6;
 }

@@ -4,7 +4,7 @@ namespace Synod.Grains;
 
 /// <summary>
 /// A proxy for a shard anywhere in the cluster. While the shard moves, because its silo was lost or is shutting down, calls are retried,
-/// and fail only if that takes too long. A query is always safe to retry. <see cref="CommandSender"/> has the rules for resending a
+/// and fail only if that takes too long. An operation is always safe to retry. <see cref="CommandSender"/> has the rules for resending a
 /// command.
 /// </summary>
 /// <remarks>
@@ -32,11 +32,11 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
 
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
 
-    // Commands and queries have separate batchers, so that a query does not wait for a command's block. A race may create a second batcher,
-    // which is harmless.
-    private CallBatcher<ShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
+    // Commands and operations have separate batchers, so that an operation does not wait for a command's block. A race may create a second
+    // batcher, which is harmless.
+    private CallBatcher<IShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
 
-    private CallBatcher<ShardCall, CallOutcome> Questions => field ??= new(
+    private CallBatcher<IShardCall, CallOutcome> Operations => field ??= new(
         calls =>
         {
             _confirmed.Send();
@@ -50,96 +50,50 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
         Sender.SubmitAsync(commands, validity, cancellationToken);
 
-    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) => ids.Homes.Length <= CallBatcher.Few
-        ? GatherAsync<IdClaim>(new ClaimCall(ids), cancellationToken)
-        : AskAsync(shard => shard.ClaimAsync(ids, cancellationToken), cancellationToken);
-
-    public async ValueTask ReleaseAsync(IdRelease release) => await GatherAsync<object?>(new ReleaseCall(release), CancellationToken.None);
-
-    public async ValueTask ConfirmAsync(CancellationToken cancellationToken) =>
-        _confirmed.Raise(await AskAsync(shard => shard.ConfirmAsync(cancellationToken), cancellationToken));
-
-    public ValueTask<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) => question switch
+    public async ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
-        ShardQuery<StepFacts> { IsSmall: true } facts => GatherAsync<T>(new FactsCall(facts), cancellationToken),
-        _ => AskAsync(shard => shard.AskAsync(question, cancellationToken), cancellationToken),
-    };
+        var result = await CallWithRetriesAsync<OperationResult<T>>(new OperationCall<T>(operation), operation.IsSmall, cancellationToken);
+        if (operation.ConfirmsHeight && result.Value is ulong height)
+        {
+            _confirmed.Raise(height);
+        }
 
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.AcceptClockAsync(cancellationToken), cancellationToken);
+        return result.Value;
+    }
 
-    public ValueTask<ShardHead> HeadAsync(CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.HeadAsync(cancellationToken), cancellationToken);
+    public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
+        CallWithRetriesAsync<IdClaim>(new ClaimCall(ids), isSmall: ids.Homes.Length <= CallBatcher.Few, cancellationToken);
 
-    public ValueTask<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.LedgersAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) => ids.Count <= CallBatcher.Few
-        ? GatherAsync<IReadOnlyList<TransactionId>>(new LookCall([.. ids], height), cancellationToken)
-        : AskAsync(shard => shard.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.AssetsAsync(accounts, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<AccountVersion>> ReadAccountsAsync(
-        IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.ReadAccountsAsync(accounts, cancellationToken), cancellationToken);
-
-    public async ValueTask ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
-        _confirmed.Raise(await AskAsync(shard => shard.ReachAsync(time, cancellationToken), cancellationToken));
-
-    public ValueTask<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.SettingsAsync(cancellationToken), cancellationToken);
-
-    public ValueTask<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<HoldDecision>> DecisionsAsync(
-        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.DecisionsAsync(participant, holds, cancellationToken), cancellationToken);
-
-    public ValueTask<IReadOnlyList<int>> LastAbortsAsync(
-        IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.LastAbortsAsync(ids, cancellationToken), cancellationToken);
-
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
-        AskAsync(shard => shard.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+    public async ValueTask ReleaseAsync(IdRelease release) =>
+        await CallWithRetriesAsync<object?>(new ReleaseCall(release), isSmall: true, CancellationToken.None);
 
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         if (places.BeginCall(_name, out var calls) is { } refusal)
         {
-            return [.. commands.Select(_ => new CommandResult.Failed(refusal))];
+            return AllFailed(commands, refusal);
         }
 
-        // The compact format for batches cannot carry formulas or extended options. A batch that has them is sent as an array of commands.
-        var sent = commands is TransactionBatch batch && (batch.HasFormulas || ExtendedOptions.AreIn(batch))
-            ? commands.ToArray()
-            : commands;
+        var call = SubmitCall.OfCaller(commands, validity);
         try
         {
-            if (MayShareMessage(sent))
+            if (!MayShareMessage(call.Commands))
             {
-                var call = SubmitCall.OfCaller(sent, validity);
-                cancellationToken.ThrowIfCancellationRequested();
-
-                // A call to a shard on this silo needs no message, so it does not wait to share one.
-                var outcome = Local?.TryCallAll(_name, [call]) is { } local
-                    ? (await calls.WaitAsync(local).WaitAsync(cancellationToken))[0]
-                    : await Commands.CallAsync(call, cancellationToken);
-                var submitted = outcome.As<Submitted>();
-                Times?.Note(_name, submitted.Time);
-                return submitted.Results;
+                // Orleans itself passes on the trace of a call that has its own message.
+                var answer = await calls.WaitAsync(Grain.CallAsync(call with { Trace = null, TraceState = null }, cancellationToken));
+                return ReadResponse(call, new CallOutcome(answer)).Results;
             }
 
-            var results = await calls.WaitAsync(Grain.SubmitAsync(sent, validity, cancellationToken));
-            return results.Value;
+            cancellationToken.ThrowIfCancellationRequested();
+
+            // A call to a shard on this silo needs no message, so it does not wait to share one.
+            var outcome = Local?.TryCallAll(_name, [call]) is { } local
+                ? (await calls.WaitAsync(local).WaitAsync(cancellationToken))[0]
+                : await Commands.CallAsync(call, cancellationToken);
+            var submitted = ReadResponse(call, outcome);
+            Times?.Note(_name, submitted.Time);
+            return submitted.Results;
         }
         catch (Exception e) when ((IsMoving(e) || e is UnavailableException) && !cancellationToken.IsCancellationRequested)
         {
@@ -148,45 +102,70 @@ internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations pl
         }
     }
 
+    // If the shard's silo could not read the call, nothing was executed, so each command fails with a known outcome.
+    private static Submitted ReadResponse(SubmitCall call, CallOutcome outcome)
+    {
+        if (outcome.Answer is not UnreadableCall unreadable)
+        {
+            return outcome.As<Submitted>();
+        }
+
+        // No version can read some malformed commands, such as one with an empty id, so a retry would not help.
+        return FindProblem(call.Commands) is { } problem
+            ? throw new ArgumentException(problem)
+            : new Submitted(AllFailed(call.Commands, unreadable.ToRefusal()), Time: null);
+    }
+
+    private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, UnavailableException why) =>
+        [.. Enumerable.Repeat(new CommandResult.Failed(why), commands.Count)];
+
     // Returns true if a call may share a message with other callers' calls: it must have few commands, all well-formed. A malformed command
     // may fail to serialize, which would fail all calls in the message.
     private static bool MayShareMessage(IReadOnlyList<Command> commands) =>
-        commands.Count is > 0 and <= CallBatcher.Few && AreWellFormed(commands);
+        commands.Count is > 0 and <= CallBatcher.Few && FindProblem(commands) is null;
 
-    private static bool AreWellFormed(IReadOnlyList<Command> commands) =>
-        commands is TransactionBatch or StepBatch || commands.All(command => CommandSyntax.Problem(command) is null);
-
-    private Task<CallOutcome[]> CallAllAsync(ShardCall[] calls) => CallAsync(_ => Local?.TryCallAll(_name, calls) ?? SendAllAsync(calls));
-
-    private async Task<CallOutcome[]> SendAllAsync(ShardCall[] calls) => (await Grain.CallAllAsync(calls)).Value;
-
-    private ValueTask<T> GatherAsync<T>(ShardCall call, CancellationToken cancellationToken) =>
-        RetryAsync(async () => (await Questions.CallAsync(call, cancellationToken)).As<T>(), cancellationToken);
-
-    private async ValueTask<T> AskAsync<T>(Func<IShardGrain, Task<T>> ask, CancellationToken cancellationToken)
+    private static string? FindProblem(IReadOnlyList<Command> commands)
     {
-        _confirmed.Send();
-        return await RetryAsync(() => CallAsync(ask), cancellationToken);
-    }
-
-    private Task<T> CallAsync<T>(Func<IShardGrain, Task<T>> call)
-    {
-        if (places.BeginCall(_name, out var calls) is { } refusal)
+        if (commands is TransactionBatch or StepBatch)
         {
-            throw refusal;
+            return null;
         }
 
-        return calls.WaitAsync(call(Grain));
+        for (var i = 0; i < commands.Count; i++)
+        {
+            if (CommandSyntax.Problem(commands[i]) is { } problem)
+            {
+                return problem;
+            }
+        }
+
+        return null;
     }
 
-    private async ValueTask<T> RetryAsync<T>(Func<Task<T>> ask, CancellationToken cancellationToken)
+    private SiloCalls BeginCall() => places.BeginCall(_name, out var calls) is { } refusal ? throw refusal : calls;
+
+    private Task<CallOutcome[]> CallAllAsync(IShardCall[] calls) =>
+        BeginCall().WaitAsync(Local?.TryCallAll(_name, calls) ?? SendAllAsync(calls));
+
+    private async Task<CallOutcome[]> SendAllAsync(IShardCall[] calls) => (await Grain.CallAllAsync(calls)).Value;
+
+    // A small call shares a message with others, and its batcher sends the confirmed height.
+    private async ValueTask<T> CallWithRetriesAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken)
     {
+        if (!isSmall)
+        {
+            _confirmed.Send();
+        }
+
         var start = Time.GetTimestamp();
         while (true)
         {
             try
             {
-                return await ask();
+                var outcome = isSmall
+                    ? await Operations.CallAsync(call, cancellationToken)
+                    : new CallOutcome(await BeginCall().WaitAsync(Grain.CallAsync(call, cancellationToken)));
+                return outcome.As<T>();
             }
             catch (Exception e) when (IsMoving(e) && !cancellationToken.IsCancellationRequested)
             {

@@ -19,7 +19,7 @@ internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingO
     /// Runs the calls on the shard's local activation, with the same timeout as a message. Returns null if there is no such activation, and
     /// the caller must then go through Orleans.
     /// </summary>
-    public Task<CallOutcome[]>? TryCallAll(string shard, ShardCall[] calls) =>
+    public Task<CallOutcome[]>? TryCallAll(string shard, IShardCall[] calls) =>
         _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard))
             ? inbox.TryCallAll(calls)?.WaitAsync(messaging.Value.ResponseTimeout, ClusterPorts.SiloTime)
             : null;
@@ -29,7 +29,7 @@ internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingO
 /// Runs and counts the calls that reach one shard activation without a message. Orleans does not know of these calls, so the activation
 /// must wait for them itself when it deactivates.
 /// </summary>
-internal sealed class LocalInbox(Func<ShardCall[], Task<CallOutcome[]>> answer, TaskScheduler scheduler)
+internal sealed class LocalInbox(Func<IShardCall[], Task<CallOutcome[]>> answer, TaskScheduler scheduler)
 {
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
@@ -39,7 +39,7 @@ internal sealed class LocalInbox(Func<ShardCall[], Task<CallOutcome[]>> answer, 
     private bool _isClosed;
 
     /// <summary>Queues the calls on the activation's scheduler; null if the inbox is closed.</summary>
-    public Task<CallOutcome[]>? TryCallAll(ShardCall[] calls)
+    public Task<CallOutcome[]>? TryCallAll(IShardCall[] calls)
     {
         lock (_lock)
         {
@@ -64,7 +64,7 @@ internal sealed class LocalInbox(Func<ShardCall[], Task<CallOutcome[]>> answer, 
         }
     }
 
-    private async Task<CallOutcome[]> RunAsync(ShardCall[] calls)
+    private async Task<CallOutcome[]> RunAsync(IShardCall[] calls)
     {
         try
         {

@@ -11,7 +11,12 @@ internal sealed partial class ShardGrain
 
     private LeaderMemory Memory => field ??= ServiceProvider.GetRequiredService<LeaderMemory>();
 
-    public async Task<Immutable<IReadOnlyList<CommandResult>>> SubmitAsync(
+    public Task<object?> CallAsync(IShardCall call, CancellationToken cancellationToken) => call.ExecuteAsync(this, cancellationToken);
+
+    public async Task<Immutable<CallOutcome[]>> CallAllAsync(IShardCall[] calls) => new(await ExecuteAllAsync(calls));
+
+    /// <summary>Executes commands. If there is only one command, its result includes the affected transaction.</summary>
+    public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
     {
         // These two batch types store their commands in columns. Avoid their indexers, which allocate a command object.
@@ -54,15 +59,15 @@ internal sealed partial class ShardGrain
         // Return the refusal as results. The sender would treat an exception as a lost response, and the outcome as unknown.
         if (refusal is not null)
         {
-            return new(commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray());
+            return commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray();
         }
 
         if (validity.IsRider)
         {
-            return new(await CallAsync(s => QueueAsync(s, commands, validity), cancellationToken));
+            return await UseShardAsync(s => QueueAsync(s, commands, validity), cancellationToken);
         }
 
-        var results = await CallAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
+        var results = await UseShardAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
         if (results is [CommandResult.Done done] && FirstTransactionOf(commands) is { } id)
         {
             results = [await WithTransactionAsync(done, id, cancellationToken)];
@@ -72,10 +77,8 @@ internal sealed partial class ShardGrain
             results = results.Select(WithFreshTransaction).ToArray();
         }
 
-        return new(results);
+        return results;
     }
-
-    public async Task<Immutable<CallOutcome[]>> CallAllAsync(ShardCall[] calls) => new(await MakeAllAsync(calls));
 
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
         AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
@@ -86,69 +89,41 @@ internal sealed partial class ShardGrain
         return register.ReleaseAsync(release).AsTask();
     }
 
-    public Task<T> AskAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) =>
-        question.ReadsHistory ? AnswerInTimeAsync(question, cancellationToken) : AnswerAsync(question, cancellationToken);
+    public Task<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
+        operation.ObeysFence ? RunUnlessFencedAsync(operation, cancellationToken) : RunAdmittedAsync(operation, cancellationToken);
 
-    public Task<ulong> ConfirmAsync(CancellationToken cancellationToken) =>
-        HeightAfterAsync(s => s.ConfirmAsync(cancellationToken), cancellationToken);
+    private Task<CallOutcome[]> ExecuteAllAsync(IShardCall[] calls) => Task.WhenAll(Array.ConvertAll(calls, TryExecuteAsync));
 
-    public Task<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.AcceptClockAsync(cancellationToken), cancellationToken);
+    private async Task<CallOutcome> TryExecuteAsync(IShardCall call)
+    {
+        try
+        {
+            return new CallOutcome(await call.ExecuteAsync(this, CancellationToken.None));
+        }
+        catch (Exception e)
+        {
+            return new CallOutcome(null, e);
+        }
+    }
 
-    public Task<ShardHead> HeadAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.HeadAsync(cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<Setting>> SettingsAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.SettingsAsync(cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<LedgerInfo>> LedgersAsync(CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.LedgersAsync(cancellationToken), cancellationToken);
-
-    public Task<TransactionView?> FindTransactionAsync(
-        TransactionId id, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.FindTransactionAsync(id, consistency, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<TransactionId>> KnownAmongAsync(
-        IReadOnlyList<TransactionId> ids, ulong height, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.KnownAmongAsync(ids, height, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<Asset?>> AssetsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.AssetsAsync(accounts, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<AccountVersion>> ReadAccountsAsync(IReadOnlyList<AccountId> accounts, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.ReadAccountsAsync(accounts, cancellationToken), cancellationToken);
-
-    public Task<ulong> ReachAsync(Timestamp time, CancellationToken cancellationToken) =>
-        HeightAfterAsync(s => s.ReachAsync(time, cancellationToken), cancellationToken);
-
-    public Task<Hold?> FindHoldAsync(TransactionId id, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.FindHoldAsync(id, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<HoldDecision>> DecisionsAsync(
-        int participant, IReadOnlyList<Hold> holds, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.DecisionsAsync(participant, holds, cancellationToken), cancellationToken);
-
-    public Task<IReadOnlyList<int>> LastAbortsAsync(
-        IReadOnlyList<TransactionId> ids, CancellationToken cancellationToken) =>
-        AnswerAsync(s => s.LastAbortsAsync(ids, cancellationToken), cancellationToken);
-
-    public async Task<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
+    private async Task<T> RunUnlessFencedAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
         if (await fencing.FindRefusalAsync(cancellationToken) is { } refusal)
         {
             throw refusal;
         }
 
-        return await AnswerAsync(s => s.EraseMetadataAsync(owner, cancellationToken), cancellationToken);
+        return await RunAdmittedAsync(operation, cancellationToken);
     }
 
-    private Task<CallOutcome[]> MakeAllAsync(ShardCall[] calls) => Task.WhenAll(Array.ConvertAll(calls, call => call.MakeAsync(this)));
+    private Task<T> RunAdmittedAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
+        operation.ReadsHistory ? RunInTimeAsync(operation, cancellationToken) : RunOnItsThreadAsync(operation, cancellationToken);
 
-    private Task<T> AnswerAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken) => question.IsLong
-        ? AnswerOnThreadPoolAsync(s => s.AskAsync(question, cancellationToken), question.IsUse, cancellationToken)
-        : AnswerAsync(s => s.AskAsync(question, cancellationToken), cancellationToken, question.IsUse);
+    private Task<T> RunOnItsThreadAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) => operation.IsLong
+        ? AnswerOnThreadPoolAsync(s => s.RunAsync(operation, cancellationToken), operation.IsUse, cancellationToken)
+        : AnswerAsync(s => s.RunAsync(operation, cancellationToken), cancellationToken, operation.IsUse);
 
-    private async Task<T> AnswerInTimeAsync<T>(ShardQuery<T> question, CancellationToken cancellationToken)
+    private async Task<T> RunInTimeAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
         using var late = new CancellationTokenSource(options.ReadTimeout, ClusterPorts.SiloTime);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
@@ -157,14 +132,14 @@ internal sealed partial class ShardGrain
             var ledger = (_shard ?? throw RefuseAsDeleted()).Key.Ledger;
             using var lease = Memory.Pages.Lease(ledger);
 
-            // These two queries reserve no memory, because read replicas wait in them for new blocks. They are still limited: they arrive
-            // only through a gateway, which applies its limit for reads of Merkle tiles.
-            if (question is not (ReadBlocks or FindEntryBundle))
+            // These two operations reserve no memory, because read replicas wait in them for new blocks. They are still limited: they
+            // arrive only through a gateway, which applies its limit for reads of Merkle tiles.
+            if (operation is not (ReadBlocks or FindEntryBundle))
             {
                 await lease.GrowToAsync(MemoryCosts.OfPage(silo.Find(ledger)?.Shards ?? 1), either.Token);
             }
 
-            return await AnswerAsync(question, either.Token);
+            return await RunOnItsThreadAsync(operation, either.Token);
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested)
         {
@@ -180,7 +155,7 @@ internal sealed partial class ShardGrain
     {
         try
         {
-            await HeadAsync(cancellationToken);
+            await RunAsync(ReadHead.Instance, cancellationToken);
             return null;
         }
         catch (UnavailableException e)
@@ -206,15 +181,7 @@ internal sealed partial class ShardGrain
         }
     }
 
-    private Task<ulong> HeightAfterAsync(Func<Shard, ValueTask> step, CancellationToken cancellationToken) => AnswerAsync(
-        async shard =>
-        {
-            await step(shard);
-            return shard.Status.Height;
-        },
-        cancellationToken);
-
-    // Runs a long query on the thread pool. On this activation's single thread it would block the shard's loop.
+    // Runs a long operation on the thread pool. On this activation's single thread it would block the shard's loop.
     private Task<T> AnswerOnThreadPoolAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
         AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken, isUse);
 
@@ -252,7 +219,8 @@ internal sealed partial class ShardGrain
     {
         try
         {
-            var shown = FreshTransaction.Find(done) ?? await _shard!.FindTransactionAsync(id, ReadConsistency.Local, cancellationToken);
+            var shown = FreshTransaction.Find(done)
+                ?? await _shard!.RunAsync(new FindShardTransaction(id, ReadConsistency.Local), cancellationToken);
             return done with { Transaction = shown };
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)

@@ -69,7 +69,7 @@ internal sealed partial class ShardGrain(
         _taken = key;
         var standby = await silo.TakeAsync(key, this);
         _shard = parts.CreateLeader(info, key.Number, Acceptors(key), standby);
-        _loop = _shard.RunAsync(_end.Token);
+        _loop = _shard.RunLoopAsync(_end.Token);
         if (shards > 1)
         {
             var all = AllShardsOf(_shard, shards);
@@ -89,7 +89,7 @@ internal sealed partial class ShardGrain(
         }
 
         silo.Lead(_shard, _loop, _checkpoints);
-        _inbox = new LocalInbox(MakeAllAsync, TaskScheduler.Current);
+        _inbox = new LocalInbox(ExecuteAllAsync, TaskScheduler.Current);
         local?.Add(key.ToString(), _inbox);
         _ = ReportAsync(_shard);
         if (_shard.Sleep is { } sleep)
@@ -184,9 +184,9 @@ internal sealed partial class ShardGrain(
     // confirmed first, since a deposed leader may have missed that change.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        IShard directory = new GrainShard(grains, places, ShardKey.Directory, options, _log);
-        await directory.ConfirmAsync(cancellationToken);
-        return await directory.FindListedAsync(ledger, cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
+        var directory = new GrainShard(grains, places, ShardKey.Directory, options, _log);
+        await directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await directory.RunAsync(new FindLedger(ledger), cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     /// <summary>Returns all shards of the ledger: the local object for this shard, and a proxy for each other one.</summary>
@@ -220,12 +220,12 @@ internal sealed partial class ShardGrain(
     }
 
     /// <summary>
-    /// Runs a query on the shard. If the shard has written its final block, the ledger is being deleted. The ledger directory is then asked
-    /// whether the deletion is complete, and if so the query is refused.
+    /// Runs an operation on the shard. If the shard has written its final block, the ledger is being deleted. The ledger directory is then
+    /// asked whether the deletion is complete, and if so the operation is refused.
     /// </summary>
     private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
-        var answer = await CallAsync(ask, cancellationToken, isUse);
+        var answer = await UseShardAsync(ask, cancellationToken, isUse);
         if (_shard!.HasLastBlock && (await AskLedgerAsync(_shard.Key.Ledger, cancellationToken)).IsDeleted)
         {
             throw UnavailableException.Deleted(_shard.Key.Ledger);
@@ -235,7 +235,7 @@ internal sealed partial class ShardGrain(
     }
 
     /// <summary>Calls the shard, and keeps it from being closed as idle during the call.</summary>
-    private async Task<T> CallAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
+    private async Task<T> UseShardAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();
         if (shard.Sleep is { } sleep && !sleep.TryBeginCall())
@@ -268,7 +268,7 @@ internal sealed partial class ShardGrain(
 
         if (confirmed > 0 && confirmed > shard.Status.Height)
         {
-            await shard.ConfirmAsync(cancellationToken);
+            await shard.RunAsync(ConfirmLeadership.Instance, cancellationToken);
         }
     }
 

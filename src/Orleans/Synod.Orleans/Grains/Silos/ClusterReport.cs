@@ -71,7 +71,8 @@ internal sealed class ClusterReport(
     {
         try
         {
-            await grains.GetGrain<IShardGrain>(shard.Key.ToString()).HeadAsync(cancellationToken)
+            await grains.GetGrain<IShardGrain>(shard.Key.ToString())
+                .CallAsync(new OperationCall<ShardHead>(ReadHead.Instance), cancellationToken)
                 .WaitAsync(_timeout, ports.Time, cancellationToken);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)

@@ -1,0 +1,11 @@
+namespace Synod.Engine.Shards;
+
+/// <summary>
+/// Finds a ledger, in any state, in the directory's shard; null if no ledger has that name. Leadership is not confirmed.
+/// </summary>
+[WireName("find-ledger")]
+public sealed record FindLedger([Field(1)] LedgerName Name) : ShardOperation<LedgerInfo?>
+{
+    internal override ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+        shard.ReadStateAsync(state => LedgerInfo.FindIn(state, Name));
+}
