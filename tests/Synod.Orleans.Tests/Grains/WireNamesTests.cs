@@ -17,7 +17,7 @@ public class WireNamesTests
 
     private static readonly string[] Current =
     [
-        .. new[] { typeof(ShardOperation), typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
+        .. new[] { typeof(ILedgerGrain), typeof(SiloProtocol) }.SelectMany(type => type.Assembly.GetTypes())
             .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
             .SelectMany(type => Conversions(type).Concat(Aliased(type)).Concat(GrainType(type))),
         .. new OperationCatalog().All.SelectMany(Operation),

@@ -256,11 +256,9 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     }
 
     /// <inheritdoc/>
-    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
-    {
-        var result = operation.ExecuteAsync(this, cancellationToken);
-        return operation.ReportsStoreFailure ? result : WithShardFailure(result);
-    }
+    public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) => operation.ReportsStoreFailure
+        ? operation.ExecuteAsync(this, cancellationToken)
+        : WithShardFailure(operation.ExecuteAsync(this, cancellationToken));
 
     /// <summary>Queues commands that the role has admitted, and waits for their results.</summary>
     internal ValueTask<IReadOnlyList<CommandResult>> EnqueueAsync(

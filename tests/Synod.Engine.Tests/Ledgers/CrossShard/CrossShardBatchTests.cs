@@ -124,8 +124,8 @@ public class CrossShardBatchTests
         await bank.SubmitAsync(Pay("funds", null, (On(0, 0), On(0, 1), 5)));
 
         Assert.Equal("new", Say((await SubmitAsync(bank, pay))[0]));
-        Assert.Equal(
-            2, (await bank.Shards[0].RunAsync(new FindShardTransaction(pay.Id, ReadConsistency.Local), default))!.Creation.Agreement!.Attempt);
+        var paid = await bank.Shards[0].RunAsync(new FindShardTransaction(pay.Id, ReadConsistency.Local), default);
+        Assert.Equal(2, paid!.Creation.Agreement!.Attempt);
     }
 
     [Fact]

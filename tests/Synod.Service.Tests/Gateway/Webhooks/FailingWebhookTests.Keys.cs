@@ -44,7 +44,7 @@ public sealed partial class FailingWebhookTests
     {
         var definition = (await Shard.RunAsync(ListSettings.Instance, default)).Single(setting => setting.Name == "webhooks/orders");
 
-        await Shard.SubmitAsync([new ChangeSetting("webhooks/copy", definition.Value, null)], default);
+        await Shard.SubmitAsync([new ChangeSetting("webhooks/copy", definition.Value, null)], default, default);
 
         Assert.Equal("", (await Webhooks.FindAsync(Bank, "copy", default))!.Webhook.Url);
     }
