@@ -86,7 +86,7 @@ internal static class AnswerBugs
                     speculation.Prepared = prepared;
                     var ballot = new Consensus.Ballot(0, _proposer.Self);
                     var request = new Consensus.AcceptRequest(new(_chain.State.Height + 2), ballot, await prepared.SealAsync());
-                    _ = _acceptors.After(_chain.State).RunOnEachAsync(request, cancellationToken);
+                    _ = _acceptors.After(_chain.State).AskEachAsync(request, cancellationToken);
                     """),
                 new(
                     "Synod.Ledger.BlockDraft",

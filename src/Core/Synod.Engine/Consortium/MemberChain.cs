@@ -93,7 +93,7 @@ internal sealed class MemberChain(
         uint? round = 0;
         while (round is not null)
         {
-            var answers = await set.RunOnEachAsync(new AcceptRequest(slot, new Ballot(round.Value, writer), value), cancellationToken);
+            var answers = await set.AskEachAsync(new AcceptRequest(slot, new Ballot(round.Value, writer), value), cancellationToken);
             round = answers.OfType<Rejected>().Max(rejected => (uint?)rejected.Promised.Round + 1);
         }
     }

@@ -88,15 +88,15 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
     /// <summary>Sends a request to every acceptor and waits for all of them.</summary>
     /// <returns>Their answers in the order of their numbers; null for one that gave none. At least a majority answered.</returns>
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
-    public ValueTask<IReadOnlyList<SlotAnswer?>> RunOnEachAsync(SlotRequest request, CancellationToken cancellationToken) =>
-        RunOnEachAsync(request, missing: [], cancellationToken);
+    public ValueTask<IReadOnlyList<SlotAnswer?>> AskEachAsync(SlotRequest request, CancellationToken cancellationToken) =>
+        AskEachAsync(request, missing: [], cancellationToken);
 
     /// <summary>
     /// Sends a request to every acceptor and waits for their answers. The acceptors in <paramref name="missing"/> failed to answer earlier,
     /// so they are waited for only if there is no majority without them.
     /// </summary>
     /// <exception cref="NoQuorumException">No majority answered: the outcome is unknown.</exception>
-    internal async ValueTask<IReadOnlyList<SlotAnswer?>> RunOnEachAsync(
+    internal async ValueTask<IReadOnlyList<SlotAnswer?>> AskEachAsync(
         SlotRequest request, IEnumerable<int> missing, CancellationToken cancellationToken)
     {
         var (answers, failures) = await OfferAsync(request, Numbers.Except(missing), IsMajority, cancellationToken);
@@ -177,7 +177,7 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
             throw new RetiredSetException();
         }
 
-        var own = await RunOnEachAsync(request, missing, cancellationToken);
+        var own = await AskEachAsync(request, missing, cancellationToken);
         var answers = await OfferToIncomingAsync(request, promises.ContainsKey);
         foreach (var (number, answer) in Numbers.Zip(own).Where(one => one.Second is not null))
         {

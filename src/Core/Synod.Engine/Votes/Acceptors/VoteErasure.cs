@@ -114,7 +114,7 @@ internal sealed class VoteErasure(ProposerId self, SortedSet<int>? missed = null
     private async ValueTask AskAsync(
         AcceptorSet acceptors, SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
     {
-        var answers = await acceptors.RunOnEachAsync(request, _missing, cancellationToken);
+        var answers = await acceptors.AskEachAsync(request, _missing, cancellationToken);
         for (var i = 0; i < answers.Count; i++)
         {
             if (answers[i] is { } answer)

@@ -123,7 +123,7 @@ public sealed partial class ClusterNode
     {
         for (var written = time.GetTimestamp(); ; await SharedTimer.NextAsync(RoundPause, time, stop))
         {
-            var answers = await NodeCalls.RunOnEachAsync(Others, AskProgressAsync, time, stop);
+            var answers = await NodeCalls.AskEachAsync(Others, AskProgressAsync, time, stop);
             _silent = [.. answers.Missing().Select(machine => machine.Why)];
             _reachesAll = _silent.Length == 0;
             _reachesMajority = _silent.Length < Quorum.Majority(Plan.Acceptors.Count);

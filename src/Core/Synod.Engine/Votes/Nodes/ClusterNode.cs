@@ -152,7 +152,7 @@ public sealed partial class ClusterNode(
     {
         while (true)
         {
-            var answers = await NodeCalls.RunOnEachAsync(
+            var answers = await NodeCalls.AskEachAsync(
                 Others, (number, token) => PeerOf(number).DescribeAsync(token), time, cancellationToken);
             var late = answers.Where(answer => answer.Value is { Store: null }).ToArray();
             if (late.Length == 0)
@@ -271,7 +271,7 @@ public sealed partial class ClusterNode(
         while (true)
         {
             var plan = Plan;
-            var answers = await NodeCalls.RunOnEachAsync(Others, AskOtherAsync, time, cancellationToken);
+            var answers = await NodeCalls.AskEachAsync(Others, AskOtherAsync, time, cancellationToken);
             var known = answers.Select(answer => answer.Value).OfType<NodeDescription>().Append(_description).ToArray();
             var format = Math.Max(known.Max(machine => machine.Format), StoreFormats.OldestWritten);
             await RaiseFormatAsync(format <= StoreFormats.Newest ? format : throw new NodeRefusedException(TooNew(format)));

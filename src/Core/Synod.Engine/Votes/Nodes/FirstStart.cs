@@ -30,7 +30,7 @@ internal static class FirstStart
     {
         while (true)
         {
-            var answers = await NodeCalls.RunOnEachAsync(
+            var answers = await NodeCalls.AskEachAsync(
                 Enumerable.Range(1, own.Machines.Count), (number, token) => peers.At(own.Machines[number - 1]).DescribeAsync(token), time,
                 cancellationToken);
             if (JoinInUse(own, [.. answers.Select(answer => answer.Value)]) is { } joined)

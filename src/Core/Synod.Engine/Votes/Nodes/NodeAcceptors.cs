@@ -107,7 +107,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     /// </summary>
     internal override async Task ReadProgressAsync(CancellationToken cancellationToken)
     {
-        var asking = Plan.All.Where(_ => Plan.Stage != ChangeStage.None).Select(place => NodeCalls.RunOnEachAsync<CopyNote>(
+        var asking = Plan.All.Where(_ => Plan.Stage != ChangeStage.None).Select(place => NodeCalls.AskEachAsync<CopyNote>(
             [place.Number], async (_, token) => (await peers.At(AddressOf(place)).ReadProgressAsync(_store, token))!, time,
             cancellationToken)).ToList();
         CopyNote? note = null;
@@ -146,7 +146,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
             throw new AcceptorChangeException($"The node {twice.Key} would have two acceptors. Name another one with --at.");
         }
 
-        var answers = await RunOnEachAsync(
+        var answers = await AskEachAsync(
             requested.Incoming, (peer, number, token) => peer.CreateAcceptorAsync(_store, number, requested, token), cancellationToken);
         if (answers.Missing() is { Length: > 0 } missing)
         {
@@ -189,7 +189,7 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
     private async Task<IEnumerable<AcceptorPlan>> ReadCopiesAsync(AcceptorPlan known, CancellationToken cancellationToken)
     {
         string[] addresses = [.. known.All.Select(AddressOf).Union(description.Machines)];
-        var answers = await NodeCalls.RunOnEachAsync(
+        var answers = await NodeCalls.AskEachAsync(
             Enumerable.Range(1, addresses.Length), (number, token) => peers.At(addresses[number - 1]).DescribeAsync(token), time,
             cancellationToken);
         return answers.Where(answer => answer.Value?.Store == _store).Select(answer => answer.Value!.Plan ?? known);
@@ -197,17 +197,17 @@ public class NodeAcceptors(NodeDescription description, INodePeers peers, IEntro
 
     private async Task TellAsync(AcceptorPlan plan, CancellationToken cancellationToken)
     {
-        var answers = await RunOnEachAsync(plan.Next, (peer, _, token) => peer.KeepPlanAsync(_store, plan, token), cancellationToken);
+        var answers = await AskEachAsync(plan.Next, (peer, _, token) => peer.KeepPlanAsync(_store, plan, token), cancellationToken);
         if (answers.Missing() is var missing && plan.Next.Count - missing.Length < Quorum.Majority(plan.Next.Count))
         {
             throw new NoQuorumException([.. missing.Select(one => new StoreException(one.Why))]);
         }
     }
 
-    private Task<NodeAnswer<AcceptorPlace>[]> RunOnEachAsync(
+    private Task<NodeAnswer<AcceptorPlace>[]> AskEachAsync(
         IReadOnlyList<AcceptorPlace> places, Func<INodePeer, int, CancellationToken, ValueTask> ask,
         CancellationToken cancellationToken) =>
-        NodeCalls.RunOnEachAsync<AcceptorPlace>(
+        NodeCalls.AskEachAsync<AcceptorPlace>(
             places.Select(place => place.Number),
             async (number, token) =>
             {

@@ -35,7 +35,7 @@ internal static class NodeCalls
         new([.. votes.Select(store => store is null ? null : new StoredAcceptor(chain, store))], Timeout, time) { YieldsAtOnce = true };
 
     /// <summary>Calls the given nodes in parallel, and waits until each has answered, failed or timed out.</summary>
-    public static async Task<NodeAnswer<T>[]> RunOnEachAsync<T>(
+    public static async Task<NodeAnswer<T>[]> AskEachAsync<T>(
         IEnumerable<int> numbers, Func<int, CancellationToken, ValueTask<T>> ask, TimeProvider time, CancellationToken cancellationToken)
         where T : class
     {
