@@ -55,6 +55,8 @@ public sealed partial class SynodClient : ISynodClient
     /// <summary>The declarations that new ledgers get; null for none.</summary>
     internal PrefixDeclarations? Prefixes { get; init; }
 
+    internal bool IsEmbedded => _direct is not null;
+
     /// <summary>A client that keeps to the declarations of an application.</summary>
     internal static SynodClient OfApplication(HttpClient http, SynodClientOptions? options, IServiceProvider services) =>
         new(http, options, ServiceAddresses.Of(http, options), CreateLimiter(options), ClientDeclarations.Of(services));

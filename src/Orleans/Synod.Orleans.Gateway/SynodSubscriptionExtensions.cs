@@ -140,7 +140,7 @@ public static class SynodSubscriptionExtensions
                     + "silo does not have. Add it, or name another in StorageName.");
             }
 
-            if (services.GetService<ISynodClient>() is not SynodClient)
+            if (services.GetService<ISynodClient>() is not SynodClient { IsEmbedded: false })
             {
                 throw new OrleansConfigurationException(
                     $"The subscription '{subscription.Key}' needs the ISynodClient of AddSynodClient. Call that, and do not replace it.");

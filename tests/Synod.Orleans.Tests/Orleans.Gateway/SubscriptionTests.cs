@@ -3,6 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Orleans.TestingHost;
 using Synod.Client;
+using Synod.Embedded;
 using Synod.Grains;
 using Synod.Ledger;
 
@@ -155,6 +156,10 @@ public sealed class SubscriptionTests
         await AssertRefusedAsync(
             "'other'", silo => _app.AddTo(silo).AddSynodClient().AddSynodSubscription<IWatcher>("shop", new() { StorageName = "other" }));
         await AssertRefusedAsync("AddSynodClient", silo => _app.AddTo(silo).AddSynodSubscription<IWatcher>("shop"));
+
+        // The client of an embedded ledger would read another store. The check does not call it, so it needs no ledgers.
+        await AssertRefusedAsync("AddSynodClient", silo => _app.AddTo(silo).AddSynodClient().AddSynodSubscription<IWatcher>("shop")
+            .Services.AddSingleton<ISynodClient>(EmbeddedClient.Create(host: null!, new(), new())));
 
         static async Task AssertRefusedAsync(string text, Action<ISiloBuilder> configure) => Assert.Contains(
             text, (await Assert.ThrowsAsync<OrleansConfigurationException>(() => TheirSilo.StartAsync(null, configure))).Message,
