@@ -54,7 +54,7 @@ public sealed class SynodServer : IAsyncDisposable
             stop => OpenStoreAsync(options, stop), _starting, TimeProvider.System,
             _app.Services.GetRequiredService<ILogger<LeaderStandby>>());
         _gauges = new ShardGauges(() => _standby.Shards, () => []);
-        _troubles = new TroubleGauge(() => _starting.Troubles);
+        _troubles = new TroubleGauge(() => _starting.Health.Troubles);
     }
 
     /// <summary>The addresses that it listens on, with the ports actually bound.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Runtime;
 using Synod.Server;
@@ -31,9 +32,9 @@ public sealed class SetbackTests : IDisposable
             await using var successor = await SynodServer.StartAsync(
                 new(_scratch["again"], "http://127.0.0.1:0"), TextWriter.Null, default);
 
-            await old.Ledgers.AskAsync(Bank.Name, new NoteFollower(successor.Addresses.Single()), default);
+            await old.Ledgers.RunAsync(Bank.Name, new NoteFollower(successor.Addresses.Single()), default);
 
-            await Eventually.TrueAsync(() => old.Ledgers.Unavailable?.Reason == UnavailableReason.Fenced);
+            await Eventually.TrueAsync(() => old.Ledgers.Health.Unavailable?.Reason == UnavailableReason.Fenced);
             var refused = await Assert.ThrowsAsync<UnavailableException>(() => Bank.SubmitAsync(old.Grains, Bank.Pay("late")));
             Assert.Equal(UnavailableReason.Fenced, refused.Reason);
         }
@@ -45,7 +46,7 @@ public sealed class SetbackTests : IDisposable
 
         var lost = await Assert.ThrowsAsync<HistoryLostException>(() => ledger.ReadEventsAsync(Posted, read.Next, 9, default, default));
         var page = await ledger.ReadEventsAsync(Posted, lost.After, 9, default, default);
-        Assert.Equal(silo.Ledgers.TimelineOf(Bank.Name), Assert.Single(page.Events).Timeline);
+        Assert.Equal(silo.Ledgers.Facts.TimelineOf(Bank.Name), Assert.Single(page.Events).Timeline);
         Assert.Empty((await ledger.ReadEventsAsync(Posted, page.Next, 9, default, default)).Events);
         await app.StopAsync();
     }

@@ -26,7 +26,7 @@ public sealed class UnlikeSiloTests : IDisposable
 
         Assert.Equal(plain.Details.SiloAddress, await till.SiloAsync());
         Assert.Equal(1, await Bank.TillAsync(plain.Grains));
-        var status = await silo.Ledgers.StatusAsync(default);
+        var status = await silo.Ledgers.Health.StatusAsync(default);
         Assert.Equal(17, Assert.Single(status.Processes).Led.Count);
     }
 
@@ -41,7 +41,7 @@ public sealed class UnlikeSiloTests : IDisposable
             new WhileStopping(async () =>
             {
                 await manifests.Updates.FirstAsync(manifest => manifest.Silos.Count == 1);
-                status = await silo.Ledgers.StatusAsync(default);
+                status = await silo.Ledgers.Health.StatusAsync(default);
             })));
         await KnowAsync(silo, plain);
 

@@ -8,7 +8,7 @@ namespace Synod.Gateway;
 /// A host binds its addresses before it touches its store. So a second start fails at the address in use, and the first process keeps
 /// running.
 /// </remarks>
-public sealed class StartingLedgers : ILedgerService
+public sealed class StartingLedgers : ILedgerService, IServiceHealth, IServiceFacts
 {
     private static readonly UnavailableException Starting = new(UnavailableReason.Starting, "The server is starting.");
 
@@ -17,51 +17,31 @@ public sealed class StartingLedgers : ILedgerService
     private volatile UnavailableException _why = Starting;
 
     /// <inheritdoc/>
-    public UnavailableException? Unavailable => _opened is { } ledgers ? ledgers.Unavailable : Closed;
+    public IServiceHealth Health => this;
 
     /// <inheritdoc/>
-    public TimeSpan AheadOfClock => _opened?.AheadOfClock ?? TimeSpan.Zero;
+    public IServiceFacts Facts => this;
 
-    /// <inheritdoc/>
-    public IReadOnlyList<string> Warnings => (_opened ?? _watched)?.Warnings ?? [];
+    UnavailableException? IServiceHealth.Unavailable => _opened is { } ledgers ? ledgers.Health.Unavailable : Closed;
 
-    /// <inheritdoc/>
-    public IReadOnlyList<Trouble> Troubles => (_opened ?? _watched)?.Troubles ?? [];
+    TimeSpan IServiceHealth.AheadOfClock => _opened?.Health.AheadOfClock ?? TimeSpan.Zero;
 
-    /// <inheritdoc/>
-    public ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) =>
-        _opened?.CheckAsync(cancellationToken) ?? new(Closed);
+    IReadOnlyList<string> IServiceHealth.Warnings => Progress?.Warnings ?? [];
 
-    /// <inheritdoc/>
-    public ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
-        (_opened ?? _watched)?.StatusAsync(cancellationToken) ?? new(new ServiceStatus(Closed));
+    IReadOnlyList<Trouble> IServiceHealth.Troubles => Progress?.Troubles ?? [];
 
-    /// <inheritdoc/>
-    public Webhooks? Webhooks => _opened?.Webhooks;
+    ServiceRole? IServiceHealth.Role => Progress?.Role;
 
-    /// <inheritdoc/>
-    public LedgerDeletions Deletions => Ledgers.Deletions;
+    IReadOnlyList<ReplicaReport> IServiceHealth.Followers => _opened?.Health.Followers ?? [];
 
-    /// <inheritdoc/>
-    public ServiceRole? Role => (_opened ?? _watched)?.Role;
+    bool? IServiceHealth.IsFollowing => _opened?.Health.IsFollowing;
 
-    /// <inheritdoc/>
-    public IReadOnlyList<ReplicaReport> Followers => _opened?.Followers ?? [];
+    string? IServiceFacts.SiloAlias => _opened?.Facts.SiloAlias;
 
-    /// <inheritdoc/>
-    public bool? IsFollowing => _opened?.IsFollowing;
+    Webhooks? IServiceFacts.Webhooks => _opened?.Facts.Webhooks;
 
-    /// <inheritdoc/>
-    public Proofs.Timeline TimelineOf(LedgerName ledger) => Ledgers.TimelineOf(ledger);
-
-    /// <inheritdoc/>
-    public bool MaySpanShards(LedgerName ledger) => _opened?.MaySpanShards(ledger) ?? true;
-
-    /// <inheritdoc/>
-    public string? SiloAlias => _opened?.SiloAlias;
-
-    /// <inheritdoc/>
-    public string? FindLeaderAlias(LedgerName ledger) => _opened?.FindLeaderAlias(ledger);
+    // The health of the ledgers, also while they are being opened.
+    private IServiceHealth? Progress => (_opened ?? _watched)?.Health;
 
     // A fresh exception for each caller: an exception object is not to be thrown twice at once.
     private UnavailableException Closed => new(_why.Reason, _why.Message, _why);
@@ -88,102 +68,29 @@ public sealed class StartingLedgers : ILedgerService
     }
 
     /// <inheritdoc/>
-    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) => Ledgers.RaiseFormatAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) =>
-        Ledgers.RequireFormatAsync(format, cause, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
-        Ledgers.CreateLedgerAsync(ledger, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerCreation> JoinAsync(Proofs.MemberList list, string member, CancellationToken cancellationToken) =>
-        Ledgers.JoinAsync(list, member, cancellationToken);
-
-    /// <inheritdoc/>
-    ValueTask<LedgerCreation> ILedgerService.JoinAsync(Membership membership, CancellationToken cancellationToken) =>
-        Ledgers.JoinAsync(membership, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
-        Ledgers.ListLedgersAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<LedgerInfo>> FindLedgersAsync(ListLedgers query, CancellationToken cancellationToken) =>
-        Ledgers.FindLedgersAsync(query, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        Ledgers.FindLedgerAsync(name, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerCalendar> ReadCalendarAsync(LedgerName name, CancellationToken cancellationToken) =>
-        Ledgers.ReadCalendarAsync(name, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<LedgerStamp> ReadStampAsync(LedgerName name, CancellationToken cancellationToken) =>
-        Ledgers.ReadStampAsync(name, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadHeadsAsync(CancellationToken cancellationToken) => Ledgers.ReadHeadsAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadRecentHeadsAsync(CancellationToken cancellationToken) =>
-        Ledgers.ReadRecentHeadsAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> AddChangedHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
-        Ledgers.AddChangedHeadsAsync(recent, since, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> AddNewHeadsAsync(ShardHeads recent, Timestamp since, CancellationToken cancellationToken) =>
-        Ledgers.AddNewHeadsAsync(recent, since, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> AddStoredHeadAsync(ShardHeads recent, LedgerName ledger, CancellationToken cancellationToken) =>
-        Ledgers.AddStoredHeadAsync(recent, ledger, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<ShardHeads> ReadHeadPageAsync(LedgerName? after, int ledgers, CancellationToken cancellationToken) =>
-        Ledgers.ReadHeadPageAsync(after, ledgers, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
-        Ledgers.ReadVotesAsync(shard, height, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken) =>
-        Ledgers.NoteFollowerAsync(ledger, note, readsAll, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
-        LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) =>
-        Ledgers.ListFollowersAsync(ledger, list, cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => Ledgers.AcceptClockAsync(cancellationToken);
-
-    /// <inheritdoc/>
-    public ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken) =>
-        Ledgers.CloseBooksAsync(ledger, before, cancellationToken);
-
-    /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        Ledgers.SubmitAsync(ledger, commands, cancellationToken);
+        LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken) =>
+        Ledgers.SubmitAsync(ledger, commands, batch, cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-        Ledgers.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);
+    public ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken) =>
+        Ledgers.RunAsync(operation, cancellationToken);
 
-    /// <inheritdoc/>
-    public ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
-        Ledgers.AskAsync(ledger, question, cancellationToken);
+    ValueTask<UnavailableException?> IServiceHealth.CheckAsync(CancellationToken cancellationToken) =>
+        _opened?.Health.CheckAsync(cancellationToken) ?? new(Closed);
 
-    /// <inheritdoc/>
-    public ValueTask<MetadataErasure?> EraseMetadataAsync(LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
-        Ledgers.EraseMetadataAsync(ledger, owner, cancellationToken);
+    ValueTask<UnavailableException?> IServiceHealth.CheckWholeAsync(CancellationToken cancellationToken) =>
+        _opened?.Health.CheckWholeAsync(cancellationToken) ?? new(Closed);
+
+    ValueTask<UnavailableException?> IServiceHealth.CheckVotingAsync(CancellationToken cancellationToken) =>
+        _opened?.Health.CheckVotingAsync(cancellationToken) ?? new(Closed);
+
+    ValueTask<ServiceStatus> IServiceHealth.StatusAsync(CancellationToken cancellationToken) =>
+        Progress?.StatusAsync(cancellationToken) ?? new(new ServiceStatus(Closed));
+
+    string? IServiceFacts.FindLeaderAlias(LedgerName ledger) => _opened?.Facts.FindLeaderAlias(ledger);
+
+    bool IServiceFacts.MaySpanShards(LedgerName ledger) => _opened?.Facts.MaySpanShards(ledger) ?? true;
+
+    Proofs.Timeline IServiceFacts.TimelineOf(LedgerName ledger) => Ledgers.Facts.TimelineOf(ledger);
 }

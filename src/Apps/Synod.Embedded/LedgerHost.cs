@@ -35,7 +35,7 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
 
         // Uses the system clock, not the application's: other processes and file times use the system clock too.
         _standby = new LeaderStandby(_ => Task.FromResult(OpenStore()), _ledgers, TimeProvider.System, logs.CreateLogger<LeaderStandby>());
-        _troubles = new TroubleGauge(() => _ledgers.Troubles);
+        _troubles = new TroubleGauge(() => _ledgers.Health.Troubles);
         _opening = new Lazy<Task>(() => Task.Run(OpenAsync));
     }
 

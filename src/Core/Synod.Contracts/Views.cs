@@ -386,7 +386,7 @@ public enum ReceiptOf
     Metadata,
 }
 
-/// <summary>The result of <c>ILedgerService.CreateLedgerAsync</c>.</summary>
+/// <summary>The result of creating a ledger.</summary>
 /// <param name="Ledger">The ledger as it is.</param>
 /// <param name="Result">
 /// Whether the ledger is new, already existed with the same settings, or was refused because it exists with other settings.

@@ -16,7 +16,7 @@ internal sealed class StartingServer(GatewayHost host) : IHostedService, IAsyncD
     }
 
     public async Task ListenAsync(ILedgerService ledgers) => _server = await WaitingGateway.ListenAsync(
-        host.Urls, host.Certificate, () => ledgers.Unavailable?.Message ?? "The application is starting.");
+        host.Urls, host.Certificate, () => ledgers.Health.Unavailable?.Message ?? "The application is starting.");
 
     /// <summary>Leaves the addresses to the web server.</summary>
     public async Task StartAsync(CancellationToken cancellationToken) => await DisposeAsync();

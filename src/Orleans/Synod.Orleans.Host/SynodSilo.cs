@@ -138,7 +138,7 @@ internal sealed class SynodSilo : IAsyncDisposable
         await _hosts.DrainAsync();
         await _output.WriteLineAsync("Leaving");
         await _hosts.LeaveAsync();
-        if (Ledgers.Unavailable is { Reason: UnavailableReason.Fenced } fence)
+        if (Ledgers.Health.Unavailable is { Reason: UnavailableReason.Fenced } fence)
         {
             throw new SiloStartException(fence.Message);
         }

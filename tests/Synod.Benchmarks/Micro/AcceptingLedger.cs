@@ -1,4 +1,5 @@
 using Synod.Engine.Hosts;
+using Synod.Gateway;
 using Synod.Ledger;
 using Synod.Runtime;
 
@@ -8,12 +9,17 @@ namespace Synod.Benchmarks;
 internal sealed class AcceptingLedger : ILedgerService
 {
     private static readonly EntryPlace Place = new(0, 1, 0, new Timestamp(1));
+
+    // Ledgers that are not open have nothing to report.
+    private readonly StartingLedgers _closed = new();
     private SubmitTransaction? _last;
 
-    public UnavailableException? Unavailable => null;
+    public IServiceHealth Health => _closed;
+
+    public IServiceFacts Facts => _closed;
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+        LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken)
     {
         _last = (SubmitTransaction)commands[^1];
         var results = new CommandResult[commands.Count];
@@ -25,17 +31,5 @@ internal sealed class AcceptingLedger : ILedgerService
         return new(results);
     }
 
-    public ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
-
-    public ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken) => throw new NotSupportedException();
 }

@@ -111,7 +111,7 @@ internal static class MidnightServer
         var options = new ParallelOptions { MaxDegreeOfParallelism = FilledAtOnce, CancellationToken = stop };
         await Parallel.ForEachAsync(added, options, async (one, token) =>
         {
-            var results = await ledgers.SubmitAsync(one.Ledger, [.. MidnightBooks.Accounts, one.First], token);
+            var results = await ledgers.SubmitAsync(one.Ledger, [.. MidnightBooks.Accounts, one.First], batch: null, token);
             if (Require(results[^1]).Place.Height != FilledHeight)
             {
                 throw new BenchmarkException($"The ledger {one.Ledger} does not have {FilledHeight} blocks.");

@@ -48,7 +48,7 @@ internal sealed class ProcessTarget : ISumsTarget
 
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        await _ledgers.CreateLedgerAsync(Ledger, _mix.Accounts.Shards, cancellationToken);
+        await _ledgers.RunAsync(new CreateAndOpenLedger(new(Ledger, _mix.Accounts.Shards)), cancellationToken);
         foreach (var names in _mix.Accounts.Names.Chunk(LoadPlan.MaxBatch))
         {
             await OpenAsync(names, cancellationToken);
@@ -58,7 +58,7 @@ internal sealed class ProcessTarget : ISumsTarget
     /// <summary>Opens accounts in one request.</summary>
     public async Task OpenAsync(IEnumerable<AccountId> names, CancellationToken cancellationToken)
     {
-        var results = await _ledgers.SubmitAsync(Ledger, [.. names.Select(BenchAccount.Open)], cancellationToken);
+        var results = await _ledgers.SubmitAsync(Ledger, [.. names.Select(BenchAccount.Open)], batch: null, cancellationToken);
         if (results.FirstOrDefault(r => r is not CommandResult.Done) is { } refused)
         {
             throw new BenchmarkException($"An account cannot be opened: {refused}");
@@ -67,24 +67,24 @@ internal sealed class ProcessTarget : ISumsTarget
 
     /// <summary>Submits commands that are no part of the load.</summary>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-        _ledgers.SubmitAsync(Ledger, commands, cancellationToken);
+        _ledgers.SubmitAsync(Ledger, commands, batch: null, cancellationToken);
 
     public async Task<Totals> ReadTotalsAsync(AccountId id, CancellationToken cancellationToken) =>
-        (await _ledgers.AskAsync(Ledger, new ReadAccounts([id]), cancellationToken))[0]!.Account.Totals;
+        (await _ledgers.RunAsync(Ledger, new ReadAccounts([id]), cancellationToken))[0]!.Account.Totals;
 
     public ILoadConnection Connect() => new Connection(this);
 
     public ResourceUsage? Usage() => Benchmarks.Usage.Own();
 
     public async Task ReadSumsAsync(CancellationToken cancellationToken) =>
-        await _ledgers.AskAsync(Ledger, new SumAccounts(new SumFilter()), cancellationToken);
+        await _ledgers.RunAsync(Ledger, new SumAccounts(new SumFilter()), cancellationToken);
 
     public async Task<TotalsSum> SumTotalsAsync(CancellationToken cancellationToken)
     {
         UInt128 debits = 0, credits = 0;
         foreach (var names in _mix.Accounts.Names.Chunk(AccountsInARead))
         {
-            foreach (var view in await _ledgers.AskAsync(Ledger, new ReadAccounts(names), cancellationToken))
+            foreach (var view in await _ledgers.RunAsync(Ledger, new ReadAccounts(names), cancellationToken))
             {
                 debits += view!.Account.Totals.DebitsPosted.Value;
                 credits += view.Account.Totals.CreditsPosted.Value;
@@ -123,7 +123,7 @@ internal sealed class ProcessTarget : ISumsTarget
         }
 
         public async Task SendAsync(CancellationToken cancellationToken) =>
-            _results = await target._ledgers.SubmitAsync(Ledger, _transactions!, cancellationToken);
+            _results = await target._ledgers.SubmitAsync(Ledger, _transactions!, batch: null, cancellationToken);
 
         public Tally Check()
         {

@@ -125,7 +125,7 @@ internal static class MachineExtensions
     public static async Task<string> BalanceAsync(
         this ILedgerService server, string account, ReadConsistency consistency = ReadConsistency.Strong)
     {
-        var view = await server.AskAsync(Machine.Bank, new FindAccount(AccountId.Parse(account), Consistency: consistency), default);
+        var view = await server.RunAsync(Machine.Bank, new FindAccount(AccountId.Parse(account), Consistency: consistency), default);
         return view!.Account.Totals.Balance(view.Account.NormalSide).ToString();
     }
 }

@@ -101,7 +101,7 @@ internal sealed class PlainLedger
         {
             for (var height = 1UL; height <= head.Seen.Height; height++)
             {
-                var bytes = await service.AskAsync(name, new FindBlock(head.Seen.Shard, height), default);
+                var bytes = await service.RunAsync(name, new FindBlock(head.Seen.Shard, height), default);
                 var block = BlockCodec.Decode(bytes!.Value);
                 var first = block.Header.TreeSize - (ulong)block.Entries.Count;
                 entries.AddRange(block.Entries.Select((entry, i) => (

@@ -83,7 +83,7 @@ internal sealed class ShardedBank : IAsyncDisposable
 
     public async Task<string> BalanceAsync(AccountId id)
     {
-        var view = await Ledger.AskAsync(new FindAccount(id), default);
+        var view = await Ledger.RunAsync(new FindAccount(id), default);
         return view!.Account.Totals.Balance(view.Account.NormalSide).ToString();
     }
 
@@ -101,7 +101,7 @@ internal sealed class ShardedBank : IAsyncDisposable
         UInt128 credits = 0;
         for (var i = 0; i < Count * 4; i++)
         {
-            var view = await Ledger.AskAsync(new FindAccount(On(i / 4, i % 4)), default);
+            var view = await Ledger.RunAsync(new FindAccount(On(i / 4, i % 4)), default);
             debits += view!.Account.Totals.DebitsPosted.Value;
             credits += view.Account.Totals.CreditsPosted.Value;
         }

@@ -97,7 +97,7 @@ public class AtomicBatchTests
             if (previews[^1] is CommandResult.Previewed preview && items[^1] is var item and not VoidPending)
             {
                 var id = TransactionRouter.NewId(item) ?? ((PostPending)item).Id;
-                var view = (await bank.Ledger.AskAsync(new FindTransaction(id), default))!;
+                var view = (await bank.Ledger.RunAsync(new FindTransaction(id), default))!;
                 Assert.Equal((view.Resolution as PendingPosted)?.Transfers ?? view.Creation.Transfers, preview.Transfers);
             }
         }

@@ -39,10 +39,10 @@ public class ClosingTests
         bank.Shards[0].BeforeOperation = question =>
             question is FindEntryReceipt ? throw new UnavailableException(UnavailableReason.NoQuorum, "Gone.") : Task.CompletedTask;
 
-        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await bank.Ledger.AskAsync(prove, default));
+        await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await bank.Ledger.RunAsync(prove, default));
 
         // The repeat finds the entry, and writes nothing.
-        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.AskAsync(prove, default));
+        await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.RunAsync(prove, default));
     }
 
     [Fact]

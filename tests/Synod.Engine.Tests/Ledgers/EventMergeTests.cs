@@ -23,7 +23,7 @@ public class EventMergeTests
         var question = Posted with { Limit = limit };
         foreach (var expected in ids.Chunk(limit).Append([]))
         {
-            var page = await bank.Ledger.AskAsync(question, default);
+            var page = await bank.Ledger.RunAsync(question, default);
             Assert.Equal(expected, EventBank.IdsOf(page));
             question = question with { From = page.Next };
         }
@@ -36,11 +36,11 @@ public class EventMergeTests
         await bank.PayOnAsync(0, 11_000);
         var none = Posted with { Filter = new EventFilter("", EventKinds.Reserved) };
 
-        Assert.Equal(Allowance + ShardReads.MaxLookedAt, (int)(await bank.Ledger.AskAsync(none, default)).Next[0]);
+        Assert.Equal(Allowance + ShardReads.MaxLookedAt, (int)(await bank.Ledger.RunAsync(none, default)).Next[0]);
         Assert.InRange(bank.Reads.Count, Shards, (2 * Shards) + 10);
 
         bank.BeforeRead = _ => Simulated.PassAsync(TimeSpan.FromMilliseconds(600));
-        Assert.Equal(3 * Allowance, (int)(await bank.Ledger.AskAsync(none, default)).Next[0]);
+        Assert.Equal(3 * Allowance, (int)(await bank.Ledger.RunAsync(none, default)).Next[0]);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public class EventMergeTests
             }
         };
 
-        var page = await bank.Ledger.AskAsync(Posted, default);
+        var page = await bank.Ledger.RunAsync(Posted, default);
 
         Assert.Equal(202, ids.Count);
         Assert.Equal(ids, EventBank.IdsOf(page));
@@ -69,6 +69,6 @@ public class EventMergeTests
         var ids = await bank.PayOnAsync(0, 200);
         bank.Shards[0].Altered = answer => bank.Reads.Count == Shards + 1 ? new ShardEvents([], 50, null) { IsLost = true } : answer;
 
-        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.AskAsync(Posted, default)));
+        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.RunAsync(Posted, default)));
     }
 }

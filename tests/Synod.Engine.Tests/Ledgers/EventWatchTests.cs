@@ -19,7 +19,7 @@ public class EventWatchTests
 
         // Virtual time stands still during a spin.
         var read = new ReadEvents(new(prefix, EventKinds.All), null, 1, TimeSpan.FromMicroseconds(2_500));
-        await server.AskAsync(Machine.Bank, read, default);
+        await server.RunAsync(Machine.Bank, read, default);
 
         Assert.InRange(Simulated.Time.GetElapsedTime(start).TotalMilliseconds, 2.5, 4);
     }
@@ -60,17 +60,17 @@ public class EventWatchTests
         await using var bank = await EventBank.StartAsync(1);
         var (other, gate) = (WaitAsync(bank, "a"), new TaskCompletionSource());
         var question = new ReadEvents(new EventFilter("b", EventKinds.All), null, 10);
-        var empty = await bank.Ledger.AskAsync(question, default);
+        var empty = await bank.Ledger.RunAsync(question, default);
         bank.BeforeRead = _ => isDuring ? gate.Task : Task.CompletedTask;
         var ids = await bank.PayAsync("world", "b");
         await Simulated.RunUntilIdleAsync();
 
-        var waiting = bank.Ledger.AskAsync(new AwaitEvents(question.Filter, empty, Hour), default).AsTask();
+        var waiting = bank.Ledger.RunAsync(new AwaitEvents(question.Filter, empty, Hour), default).AsTask();
         gate.SetResult();
         await Simulated.RunUntilIdleAsync();
 
         Assert.Equal((true, false), (waiting.IsCompleted, other.IsCompleted));
-        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.AskAsync(question with { From = await waiting }, default)));
+        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.RunAsync(question with { From = await waiting }, default)));
     }
 
     [Theory]
@@ -80,9 +80,9 @@ public class EventWatchTests
     public async Task Trouble_wakes_all_readers_at_their_positions(string trouble)
     {
         await using var bank = await EventBank.StartAsync(1);
-        var empty = await bank.Ledger.AskAsync(new ReadEvents(new("", EventKinds.All), null, 10), default);
+        var empty = await bank.Ledger.RunAsync(new ReadEvents(new("", EventKinds.All), null, 10), default);
         var readers = Task.WhenAll("bc".Select(
-            prefix => bank.Ledger.AskAsync(new AwaitEvents(new($"{prefix}", EventKinds.All), empty, Hour), default).AsTask()));
+            prefix => bank.Ledger.RunAsync(new AwaitEvents(new($"{prefix}", EventKinds.All), empty, Hour), default).AsTask()));
         bank.Shards[0].Altered = answer => (answer, trouble) switch
         {
             (ShardEvents page, "lost position") => page with { IsLost = true },
@@ -130,7 +130,7 @@ public class EventWatchTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reading);
         foreach (var (filter, seen) in readers)
         {
-            var later = await bank.Server.AskAsync(Machine.Bank, new ReadEvents(filter, [], 1_000), default);
+            var later = await bank.Server.RunAsync(Machine.Bank, new ReadEvents(filter, [], 1_000), default);
             Assert.NotEmpty(seen);
             Assert.Equal(ByShard(later.Events), ByShard(seen));
         }
@@ -151,7 +151,7 @@ public class EventWatchTests
                 try
                 {
                     var wait = random.Next(3) == 0 ? TimeSpan.FromMilliseconds(20) : Hour;
-                    (_, var events, next) = await bank.Ledger.AskAsync(new ReadEvents(filter, next, random.Next(1, 9), wait), stop.Token);
+                    (_, var events, next) = await bank.Ledger.RunAsync(new ReadEvents(filter, next, random.Next(1, 9), wait), stop.Token);
                     seen.AddRange(events);
                 }
                 catch (UnavailableException)
@@ -165,5 +165,5 @@ public class EventWatchTests
     private static EntryPlace[] ByShard(IEnumerable<LedgerEvent> events) => [.. events.Select(one => one.Place).OrderBy(at => at.Shard)];
 
     private static Task<EventPage> WaitAsync(EventBank bank, string prefix, CancellationToken stop = default) =>
-        bank.Ledger.AskAsync(new ReadEvents(new EventFilter(prefix, EventKinds.All), null, 10, Hour), stop).AsTask();
+        bank.Ledger.RunAsync(new ReadEvents(new EventFilter(prefix, EventKinds.All), null, 10, Hour), stop).AsTask();
 }

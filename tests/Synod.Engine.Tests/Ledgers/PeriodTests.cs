@@ -43,7 +43,7 @@ public class PeriodTests
 
                 var sum = expected[(seed + (5 * round)) % expected.Length];
                 var question = new ReadStatement(AccountId.Parse(sum.Group), null, 1, Dates: period);
-                var totals = (await server.AskAsync(Machine.Bank, question, default))!.Period!;
+                var totals = (await server.RunAsync(Machine.Bank, question, default))!.Period!;
                 Assert.Equal(
                     (sum.Opening, sum.Debits, sum.Credits, sum.Closing),
                     (totals.Opening.Balance(NormalSide.Credit), totals.Debits, totals.Credits, totals.Closing.Balance(NormalSide.Credit)));
@@ -106,7 +106,7 @@ public class PeriodTests
         for (var i = 0; !paying.IsCompleted || i < 2; i++)
         {
             var filter = new SumFilter(EffectiveBefore: i % 2 == 0 ? Late : null) { EffectiveFrom = Early };
-            var sum = Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(filter), default));
+            var sum = Assert.Single(await bank.Ledger.RunAsync(new SumAccounts(filter), default));
             Assert.Equal((0, 0), (sum.Opening, sum.Balance));
         }
 
@@ -125,7 +125,7 @@ public class PeriodTests
         var filter = new SumFilter(Parts: 1) { Under = new(["sales:tax:", "bank", "sales:", "nothing"]) };
         Assert.Equal(
             [("bank", 2), ("sales", 1), ("sales:", 2), ("sales:tax:", 1), ("till", 2L)],
-            (await server.AskAsync(Machine.Bank, new SumAccounts(filter), default)).Select(sum => (sum.Group, sum.Accounts)));
+            (await server.RunAsync(Machine.Bank, new SumAccounts(filter), default)).Select(sum => (sum.Group, sum.Accounts)));
     }
 
     [Theory]
@@ -165,7 +165,7 @@ public class PeriodTests
 
         await server.SubmitOneAsync(Machine.Pay("today", "world", "a", 1));
 
-        Assert.Empty((await server.AskAsync(Machine.Bank, new ReadJournal(new(Late, null), null, 100), default)).Entries);
+        Assert.Empty((await server.RunAsync(Machine.Bank, new ReadJournal(new(Late, null), null, 100), default)).Entries);
         Assert.Equal("today", Assert.Single(await JournalAsync(server, new(Late, null), 100)).Id.Value);
     }
 
@@ -181,7 +181,7 @@ public class PeriodTests
                 payment with { Id = TransactionId.Parse($"t-{i}"), Transfers = [.. Enumerable.Repeat(payment.Transfers[0], 1_000)] });
         }
 
-        Assert.Equal(2, (await server.AskAsync(Machine.Bank, new ReadJournal(default, null, 100), default)).Entries.Count);
+        Assert.Equal(2, (await server.RunAsync(Machine.Bank, new ReadJournal(default, null, 100), default)).Entries.Count);
         Assert.Equal(3, (await JournalAsync(server, default, 100)).Count);
     }
 
@@ -197,7 +197,7 @@ public class PeriodTests
             }),
     ];
 
-    private static ValueTask<IReadOnlyList<AccountSum>> SumAsync(LocalLedgers server, DateRange period) => server.AskAsync(
+    private static ValueTask<IReadOnlyList<AccountSum>> SumAsync(LocalLedgers server, DateRange period) => server.RunAsync(
         Machine.Bank,
         new SumAccounts(new SumFilter("", SumAccounts.MaxParts, EffectiveBefore: period.Before) { EffectiveFrom = period.From }), default);
 
@@ -224,7 +224,7 @@ public class PeriodTests
         var (entries, page) = (new List<JournalEntry>(), default(JournalPage));
         do
         {
-            page = await server.AskAsync(Machine.Bank, new ReadJournal(period, page?.Next, limit, page?.Heights), default);
+            page = await server.RunAsync(Machine.Bank, new ReadJournal(period, page?.Next, limit, page?.Heights), default);
             Assert.InRange(page.Entries.Count, 0, limit);
             entries.AddRange(page.Entries);
             await (betweenPages?.Invoke() ?? default);

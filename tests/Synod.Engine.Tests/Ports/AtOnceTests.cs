@@ -85,7 +85,7 @@ public class AtOnceTests
                 RealThreads.Run(() => server.SubmitOneAsync(round % 2 == 0 ? multiply : add)));
             Assert.All(results, result => Assert.IsType<CommandResult.Done>(result));
 
-            var statement = await server.AskAsync(Bank, new ReadStatement(AccountId.Parse(score), null, 10), default);
+            var statement = await server.RunAsync(Bank, new ReadStatement(AccountId.Parse(score), null, 10), default);
             var changes = statement!.Lines.Select(line => (ulong)(line.After.CreditsPosted.Value - line.Before.CreditsPosted.Value));
             var end = await server.BalanceAsync(score);
             Assert.True(end is "60" or "20", end);

@@ -282,9 +282,9 @@ public sealed class MissedVotesTests
             await rig.RestartAsync();
         }
 
-        Assert.Null((await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        Assert.Null((await rig.Server.RunAsync(Bank, new FindTransaction(id), default))!.Metadata);
         await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state) { Revision = 0 });
-        Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        Assert.Equal(state, (await rig.Server.RunAsync(Bank, new FindTransaction(id), default))!.Metadata);
     }
 
     [Fact]
@@ -309,7 +309,7 @@ public sealed class MissedVotesTests
 
         BeforeNoteLists(() => { });
         await rig.Server.SubmitOneAsync(new ChangeMetadata(id, state) { Revision = 0 });
-        Assert.Equal(state, (await rig.Server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        Assert.Equal(state, (await rig.Server.RunAsync(Bank, new FindTransaction(id), default))!.Metadata);
 
         void BeforeNoteLists(Action action) => Array.ForEach([1, 2, 3], number => rig.Store[number].Alarms.BeforeNoteList = action);
     }

@@ -53,7 +53,7 @@ public sealed class RepairTests
         await rig.RoundsAsync(20);
         Assert.Empty(rig.Mending.Summaries);
 
-        Assert.NotNull(await rig.Server.AskAsync(Bank, new FindBlock(0, Old.Number), default));
+        Assert.NotNull(await rig.Server.RunAsync(Bank, new FindBlock(0, Old.Number), default));
         await rig.RoundsAsync(20);
 
         Assert.Equal(["acceptor 1: 1 vote damaged, mended", "acceptor 4: 1 vote damaged, mended"], rig.Mending.Summaries);
@@ -175,7 +175,7 @@ public sealed class RepairTests
     {
         await using var rig = await Rig.StartAsync(1);
         rig.Stores[0].FlipBit(BankShard, Old, 30);
-        await Assert.ThrowsAnyAsync<Exception>(() => rig.Server.AskAsync(Bank, new FindBlock(0, Old.Number), default).AsTask());
+        await Assert.ThrowsAnyAsync<Exception>(() => rig.Server.RunAsync(Bank, new FindBlock(0, Old.Number), default).AsTask());
 
         await rig.RoundsAsync(20);
         Assert.Contains("'synod mend'", Assert.Single(rig.Mending.Warnings), StringComparison.Ordinal);

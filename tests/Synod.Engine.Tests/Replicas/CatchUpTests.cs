@@ -125,7 +125,7 @@ public sealed class CatchUpTests : IAsyncDisposable
         _follower = new ReadReplica(
             new ReplicaPorts(
                 [source], new BufferedVotes(_votes), new MemoryShardIndex(), _notes, _own, new SeededEntropy(1), Simulated.Time),
-            TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default)), new ShardOptions(),
+            TrustedKeys.Parse(await server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default)), new ShardOptions(),
             NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);

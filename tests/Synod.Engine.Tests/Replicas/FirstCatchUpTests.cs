@@ -180,7 +180,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
         {
             MaxPolledShards = sources[0].Sleeps ? 1 : 64,
         };
-        var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        var trusted = TrustedKeys.Parse(await _server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default));
         _follower = new ReadReplica(ports, trusted, new ShardOptions(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
         _running = _follower.RunAsync(_stop.Token);
@@ -235,7 +235,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
                 await Simulated.PassAsync(2 * OpenReplicas.IdleTime);
             }
 
-            var (page, next) = (await Up.ReadHeadPageAsync(after, 3, token)).Page(after, 2);
+            var (page, next) = (await Up.RunAsync(new ReadHeadPage(after, 3), token)).Page(after, 2);
             return Show(page.Since(null) with { Next = next });
         }
 
@@ -257,7 +257,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
 
         private ShardHeights? Show(ShardHeights heads) => ListsHeads ? heads with { Sleeps = Sleeps } : null;
 
-        private ValueTask<T> AskAsync<T>(ShardKey shard, ILedgerQuestion<T> question, CancellationToken token) =>
-            shard.Ledger == Refused ? throw new SourceException("It refuses.") : Up.AskAsync(shard.Ledger, question, token);
+        private ValueTask<T> AskAsync<T>(ShardKey shard, ILedgerQuery<T> question, CancellationToken token) =>
+            shard.Ledger == Refused ? throw new SourceException("It refuses.") : Up.RunAsync(shard.Ledger, question, token);
     }
 }

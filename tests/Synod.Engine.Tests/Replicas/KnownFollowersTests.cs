@@ -125,9 +125,10 @@ public class KnownFollowersTests
             await server.CreateLedgerAsync(ledger, 1, default);
         }
 
-        Assert.True(await server.NoteFollowerAsync(Bank, new NoteFollower("http://all"), readsAll: true, default));
-        Assert.True(await server.NoteFollowerAsync(oldest, new NoteFollower("http://tenant"), readsAll: false, default));
-        Assert.Empty(await ListAsync(server, onlyRecent: false));
+        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteFollower("http://all"), ReadsAll: true), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(oldest, new NoteFollower("http://tenant"), ReadsAll: false), default));
+        var bank = await server.FindAsync(Bank, default);
+        Assert.Empty(KnownFollower.In(await server.ReadSettingsAsync(bank.Info, default)));
         Assert.Equal(["http://all"], (await server.Deletions.FindAsync(Bank, default)).Followers);
         Assert.Equal(["http://all", "http://tenant"], await AskedByASiloWithOnlyTheBankAsync());
         Assert.True(await server.SetInEachLedgerAsync("seen", "yes", default));
@@ -165,10 +166,10 @@ public class KnownFollowersTests
 
         Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
         Assert.Empty(fencing.Troubles);
-        Assert.Equal("http://a", Assert.Single(await server.ListFollowersAsync(Zoo, new ListReplicas(), default)).Address);
+        Assert.Equal("http://a", Assert.Single(await server.RunAsync(new ListReplicas(Zoo), default)).Address);
 
         // A new replica is still known after its ledger has fallen asleep.
-        Assert.True(await server.NoteFollowerAsync(Zoo, new NoteFollower("http://b"), readsAll: true, default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteFollower("http://b"), ReadsAll: true), default));
         await fencing.AskAsync(default);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
         await fencing.AskAsync(default);
@@ -224,7 +225,7 @@ public class KnownFollowersTests
         Assert.Contains("'bank' has the list", refusal.Message, StringComparison.Ordinal);
         Assert.Same(refusal, fencing.Blocked);
         Assert.False(fencing.Asked.IsCompleted);
-        await Assert.ThrowsAsync<UnavailableException>(() => server.ListFollowersAsync(Zoo, new ListReplicas(), default).AsTask());
+        await Assert.ThrowsAsync<UnavailableException>(() => server.RunAsync(new ListReplicas(Zoo), default).AsTask());
 
         machine.Stores[0].FlipBit(BankShard, newest, -1);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
@@ -290,7 +291,7 @@ public class KnownFollowersTests
             await server.CreateLedgerAsync(LedgerName.Parse(name), 1, default);
         }
 
-        Assert.True(await server.NoteFollowerAsync(Bank, new NoteFollower("http://silent"), readsAll: true, default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteFollower("http://silent"), ReadsAll: true), default));
         var purged = Array.ConvertAll(order.Split(' '), name => LedgerName.Parse(name));
         await Task.WhenAll(purged.Select(ledger => server.Deletions.DeleteAsync(ledger, default).AsTask()));
 
@@ -322,7 +323,7 @@ public class KnownFollowersTests
         await server.CreateLedgerAsync(Zoo, 1, default);
         var fencing = NewFencing(machine, server);
         await fencing.AskAsync(default);
-        Assert.True(await server.NoteFollowerAsync(Zoo, new NoteFollower("http://a"), readsAll: true, default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteFollower("http://a"), ReadsAll: true), default));
         await fencing.AskAsync(default);
         return server;
     }
@@ -342,11 +343,11 @@ public class KnownFollowersTests
     private static async Task<bool> NoteAsync(LocalLedgers server, string address, uint caller = 0)
     {
         Authorship.Current = new AuthorId(caller);
-        return await server.AskAsync(Bank, new NoteFollower(address), default);
+        return await server.RunAsync(Bank, new NoteFollower(address), default);
     }
 
     private static async Task<string[]> ListAsync(LocalLedgers server, bool onlyRecent) =>
-        [.. (await server.AskAsync(Bank, new ListReplicas(onlyRecent), default)).Select(follower => follower.Address)];
+        [.. (await server.RunAsync(new ListReplicas(Bank, onlyRecent), default)).Select(follower => follower.Address)];
 
     private sealed class SilentFollowers : IReplicaProbe
     {

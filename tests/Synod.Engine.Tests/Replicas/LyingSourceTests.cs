@@ -71,7 +71,7 @@ public sealed class LyingSourceTests : IAsyncDisposable
     }
 
     private static async Task<IReadOnlyList<VerifierKey>> KeysAsync(LocalLedgers server) =>
-        TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        TrustedKeys.Parse(await server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default));
 
     private static byte[] Replace(byte[] bytes, ReadOnlySpan<byte> old, ReadOnlySpan<byte> other)
     {
@@ -116,7 +116,7 @@ public sealed class LyingSourceTests : IAsyncDisposable
         public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
             Encoding.UTF8.GetBytes((await AskAsync(proofs, shard, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
 
-        private static ValueTask<T> AskAsync<T>(LocalLedgers server, ShardKey shard, ILedgerQuestion<T> ask, CancellationToken token) =>
-            server.Shards.Any(one => one.Key == shard) ? server.AskAsync(shard.Ledger, ask, token) : throw new SourceException("Gone.");
+        private static ValueTask<T> AskAsync<T>(LocalLedgers server, ShardKey shard, ILedgerQuery<T> ask, CancellationToken token) =>
+            server.Shards.Any(one => one.Key == shard) ? server.RunAsync(shard.Ledger, ask, token) : throw new SourceException("Gone.");
     }
 }

@@ -147,7 +147,7 @@ public sealed class ManyFollowedTests : IAsyncDisposable
     {
         var ports = new ReplicaPorts(
             sources, new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), _own, new SeededEntropy(1), Simulated.Time);
-        var trusted = TrustedKeys.Parse(await _server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        var trusted = TrustedKeys.Parse(await _server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default));
         _follower = new ReadReplica(
             ports with { MaxPolledShards = 1, MaxUncompared = Uncompared }, trusted, new(), NullLoggerFactory.Instance);
         await _follower.LoadAsync();
@@ -187,13 +187,13 @@ public sealed class ManyFollowedTests : IAsyncDisposable
         public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
             Encoding.UTF8.GetBytes((await AskAsync($"prove {shard}", shard, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
 
-        private async Task<T> AskAsync<T>(string request, ShardKey shard, ILedgerQuestion<T> question, CancellationToken token)
+        private async Task<T> AskAsync<T>(string request, ShardKey shard, ILedgerQuery<T> question, CancellationToken token)
         {
             Requests.Add(request);
             MaxAtOnce = Math.Max(MaxAtOnce, ++_atOnce);
             await Simulated.PassAsync(TimeSpan.FromMilliseconds(10));
             _atOnce--;
-            return await server.AskAsync(shard.Ledger, question, token);
+            return await server.RunAsync(shard.Ledger, question, token);
         }
     }
 }

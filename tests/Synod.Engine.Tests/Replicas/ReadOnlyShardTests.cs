@@ -20,8 +20,8 @@ public class ReadOnlyShardTests
         await FillAsync(server, machine.Stores[^full..]);
 
         Assert.Equal(("5", "5"), (await server.BalanceAsync("a"), await server.BalanceAsync("a", ReadConsistency.Local)));
-        Assert.NotNull(await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default));
-        Assert.Null(await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("caught")), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default));
+        Assert.Null(await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("caught")), default));
         var refused = Assert.IsType<CommandResult.Failed>(await server.SubmitOneAsync(Pay("later", "world", "a", 1)));
         Assert.Equal(UnavailableReason.NoQuorum, Assert.IsType<UnavailableException>(refused.Why).Reason);
         Assert.NotNull(server.Unavailable);
@@ -89,7 +89,7 @@ public class ReadOnlyShardTests
         await FillAsync(server, machine.Stores);
         var now = new AsOf(null, Timestamp.From(machine.Time.GetUtcNow()));
 
-        await AssertRefusedAsync(server.AskAsync(Bank, new FindAccount(AccountId.Parse("a"), now), default).AsTask());
+        await AssertRefusedAsync(server.RunAsync(Bank, new FindAccount(AccountId.Parse("a"), now), default).AsTask());
     }
 
     [Fact]
@@ -97,13 +97,13 @@ public class ReadOnlyShardTests
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
-        await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default);
+        await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default);
         machine.Index.BeforeAppend = () => throw Full;
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("paid", "world", "a", 5)));
         await FillAsync(server, machine.Stores);
 
         Assert.Equal("5", await server.BalanceAsync("a"));
-        await AssertRefusedAsync(server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
+        await AssertRefusedAsync(server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
     }
 
     [Fact]
@@ -115,7 +115,7 @@ public class ReadOnlyShardTests
         machine.Index.BeforeAppend = () => throw Full;
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("paid", "world", "a", 5)));
 
-        await AssertRefusedAsync(server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
+        await AssertRefusedAsync(server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask());
     }
 
     [Fact]

@@ -57,10 +57,10 @@ public sealed class RefusedBlockTests : IAsyncDisposable
     {
         var server = await _machine.StartWithBankAsync();
         await server.SubmitOneAsync(Pay("paid", "world", "a", 1));
-        var signed = CheckpointProof.Parse(Encoding.UTF8.GetBytes((await server.AskAsync(Bank, new ProveCheckpoint(0, 0), default))!));
+        var signed = CheckpointProof.Parse(Encoding.UTF8.GetBytes((await server.RunAsync(Bank, new ProveCheckpoint(0, 0), default))!));
         var newest = Checkpoint.Parse(signed.Note.Text).WithoutBlock();
         var signature = await _machine.Signer.SignAsync(Encoding.UTF8.GetBytes(newest.ToText()), default);
-        var trusted = TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        var trusted = TrustedKeys.Parse(await server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default));
         var accepted = server.Shards.Sum(shard => (long)shard.Status.Height) - (refuses ? 1 : 0);
         await _machine.CrashAsync();
 

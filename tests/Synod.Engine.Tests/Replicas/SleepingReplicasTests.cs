@@ -85,7 +85,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
     public async Task A_copy_stays_open_during_a_long_read_and_is_closed_early_beyond_the_limit()
     {
         await StartAsync();
-        var waiting = _follower.AskAsync(Bank, new ReadBlocks(0, 3, TimeSpan.FromMinutes(3)), default).AsTask();
+        var waiting = _follower.RunAsync(Bank, new ReadBlocks(0, 3, TimeSpan.FromMinutes(3)), default).AsTask();
         for (var i = 0; i < Tenants; i++)
         {
             await _follower.FindLedgerAsync(LedgerName.Parse($"t{i}"), default);
@@ -197,7 +197,8 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
         Assert.Equal(["blocks newcomer"], _source.Waking);
         var (own, theirs) = ((await _follower.ReadHeadsAsync(default)).Since(null), (await Server.ReadHeadsAsync(default)).Since(null));
         Assert.Equal(theirs.Hashes, own.Hashes);
-        var changed = await _follower.AddChangedHeadsAsync(await _follower.ReadRecentHeadsAsync(default), since, default);
+        var recent = await _follower.RunAsync(new ReadRecentHeads(), default);
+        var changed = await _follower.RunAsync(new AddChangedHeads(recent, since), default);
         Assert.Equal(["newcomer/0", "synod/0"], changed.Since(since).Heights.Keys.Select(key => $"{key}").Order(StringComparer.Ordinal));
     }
 
@@ -514,7 +515,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
 
         public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken token)
         {
-            var heads = await Up.AddNewHeadsAsync(await Up.ReadRecentHeadsAsync(token), since!.Value, token);
+            var heads = await Up.RunAsync(new AddNewHeads(await Up.RunAsync(new ReadRecentHeads(), token), since!.Value), token);
             return Show(heads.Since(HidesFresh ? Timestamp.Max : since));
         }
 
@@ -523,7 +524,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
 
         public async ValueTask<ShardHeights?> ReadHeadPageAsync(LedgerName? after, CancellationToken token)
         {
-            var (page, next) = (await Up.ReadHeadPageAsync(after, 4, token)).Page(after, 3);
+            var (page, next) = (await Up.RunAsync(new ReadHeadPage(after, 4), token)).Page(after, 3);
             Pages++;
             return Show(page.Since(null) with { Next = next });
         }
@@ -531,7 +532,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
         public async ValueTask<ShardHeights?> ReadHeadsOfAsync(LedgerName ledger, CancellationToken token)
         {
             AskedHeads.Add(ledger.Value);
-            return (await Up.AddStoredHeadAsync(await Up.ReadRecentHeadsAsync(token), ledger, token)).Since(null);
+            return (await Up.RunAsync(new AddStoredHead(await Up.RunAsync(new ReadRecentHeads(), token), ledger), token)).Since(null);
         }
 
         public async ValueTask<ReadOnlyMemory<byte>> ReadBlocksAsync(ShardKey shard, ulong from, TimeSpan wait, CancellationToken token) =>
@@ -543,9 +544,9 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
         private ShardHeights Show(ShardHeights heads) => IsOld ? heads with { Hashes = new Dictionary<ShardKey, Hash256>() } : heads;
 
         private async Task<ShardHeads> ReadSinceAsync(Timestamp since, CancellationToken token) =>
-            await Up.AddChangedHeadsAsync(await Up.ReadRecentHeadsAsync(token), since, token);
+            await Up.RunAsync(new AddChangedHeads(await Up.RunAsync(new ReadRecentHeads(), token), since), token);
 
-        private async Task<T> AskAsync<T>(string kind, ShardKey shard, ILedgerQuestion<T> question, CancellationToken token)
+        private async Task<T> AskAsync<T>(string kind, ShardKey shard, ILedgerQuery<T> question, CancellationToken token)
         {
             var server = Up;
             if (shard != ShardKey.Directory)
@@ -554,7 +555,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
                 await (Delay > TimeSpan.Zero ? Simulated.PassAsync(Delay) : Task.CompletedTask);
             }
 
-            return await server.AskAsync(shard.Ledger, question, token);
+            return await server.RunAsync(shard.Ledger, question, token);
         }
     }
 }

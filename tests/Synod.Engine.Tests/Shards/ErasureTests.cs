@@ -21,7 +21,7 @@ public class ErasureTests
     {
         await using var machine = new Machine(acceptors);
         var server = await StartAsync(machine, shards);
-        var receipt = await server.AskAsync(Bank, new FindReceipt(Gift.Transaction!.Value, ReceiptOf.Creation), default);
+        var receipt = await server.RunAsync(Bank, new FindReceipt(Gift.Transaction!.Value, ReceiptOf.Creation), default);
 
         Assert.Equal((3, 0), await EraseAsync(server, Ada));
         Assert.Equal((1, 0), await EraseAsync(server, Gift));
@@ -29,7 +29,7 @@ public class ErasureTests
         Assert.Empty(Finds(machine, "Adelaide", "Lovelace", "flowers"));
         Assert.NotEmpty(Finds(machine, "Bob"));
         await RequireErasedAsync(server);
-        Assert.Equal(receipt, await server.AskAsync(Bank, new FindReceipt(Gift.Transaction!.Value, ReceiptOf.Creation), default));
+        Assert.Equal(receipt, await server.RunAsync(Bank, new FindReceipt(Gift.Transaction!.Value, ReceiptOf.Creation), default));
 
         // The chain can be replayed from its first block on.
         var heads = (await server.FindLedgerAsync(Bank, default))!.Heads.Select(head => head.StateDigest).ToArray();
@@ -118,7 +118,7 @@ public class ErasureTests
         {
             if (meanwhile is null && machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
             {
-                meanwhile = await server.AskAsync(Bank, new FindAccount(Ada.Account!.Value, Consistency: ReadConsistency.Local), default);
+                meanwhile = await server.RunAsync(Bank, new FindAccount(Ada.Account!.Value, Consistency: ReadConsistency.Local), default);
             }
         };
 
@@ -379,16 +379,16 @@ public class ErasureTests
     }
 
     private static async Task<AccountView> FindAdaAsync(LocalLedgers server) =>
-        (await server.AskAsync(Bank, new FindAccount(Ada.Account!.Value), default))!;
+        (await server.RunAsync(Bank, new FindAccount(Ada.Account!.Value), default))!;
 
     private static async Task RequireErasedAsync(LocalLedgers server)
     {
         Assert.Null((await FindAdaAsync(server)).Metadata);
-        Assert.Null((await server.AskAsync(Bank, new FindTransaction(Gift.Transaction!.Value), default))!.Metadata);
-        var found = await server.AskAsync(
+        Assert.Null((await server.RunAsync(Bank, new FindTransaction(Gift.Transaction!.Value), default))!.Metadata);
+        var found = await server.RunAsync(
             Bank, new ListTransactions(new TransactionFilter { Metadata = MetadataOf("note", "flowers") }, null, 10), default);
         Assert.Empty(found.Transactions);
-        var events = await server.AskAsync(Bank, new ReadEvents(new EventFilter("ada", EventKinds.All), [], 100, TimeSpan.Zero), default);
+        var events = await server.RunAsync(Bank, new ReadEvents(new EventFilter("ada", EventKinds.All), [], 100, TimeSpan.Zero), default);
         Assert.All(events.Events, happened => Assert.Null(happened.Metadata));
         Assert.Equal(2, events.Events.Count);
     }

@@ -23,7 +23,7 @@ public class ExpiryTests
         }
 
         var expired = new List<int>();
-        for (var height = 1UL; await server.AskAsync(Bank, new FindBlock(0, height), default) is { } block; height++)
+        for (var height = 1UL; await server.RunAsync(Bank, new FindBlock(0, height), default) is { } block; height++)
         {
             expired.Add(BlockCodec.Decode(block).Entries.Count(e => e is PendingExpired));
         }
@@ -114,7 +114,7 @@ public class ExpiryTests
 
     private static async Task<ulong> PendingAsync(LocalLedgers server, string account = "a", AsOf? asOf = null)
     {
-        var view = await server.AskAsync(Bank, new FindAccount(AccountId.Parse(account), asOf), default);
+        var view = await server.RunAsync(Bank, new FindAccount(AccountId.Parse(account), asOf), default);
         return (ulong)view!.Account.Totals.CreditsPending.Value;
     }
 }

@@ -64,7 +64,7 @@ public class FaultTests
         await UntilAvailableAsync(machine, server);
 
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 7)));
-        Assert.Null(await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("u")), default));
+        Assert.Null(await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("u")), default));
         Assert.Equal("7", await server.BalanceAsync("a"));
     }
 
@@ -200,7 +200,7 @@ public class FaultTests
 
         Assert.IsType<CommandResult.Refused>(results[0]);
         Assert.True(Assert.IsType<CommandResult.Done>(results[1]).IsRepeat);
-        Assert.Null(await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("poor")), default));
+        Assert.Null(await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("poor")), default));
     }
 
     // The gateway refuses such commands, but other callers reach the runtime without it.

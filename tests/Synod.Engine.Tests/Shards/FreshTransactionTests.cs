@@ -22,7 +22,7 @@ public class FreshTransactionTests
         {
             var done = Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(command));
             var fresh = FreshTransaction.Find(done);
-            var found = await server.AskAsync(Bank, new FindTransaction(fresh!.Creation.Id, ReadConsistency.Local), default);
+            var found = await server.RunAsync(Bank, new FindTransaction(fresh!.Creation.Id, ReadConsistency.Local), default);
             Assert.Equal(found!.MetadataSalt?.ToArray(), fresh.MetadataSalt?.ToArray());
             Assert.Equal(found.Accounts!.Select(a => a.Account), fresh.Accounts!.Select(a => a.Account));
             Assert.Equal(found, fresh with { MetadataSalt = found.MetadataSalt, Accounts = found.Accounts });

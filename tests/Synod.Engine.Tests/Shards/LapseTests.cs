@@ -25,7 +25,7 @@ public class LapseTests
 
         Assert.Equal(RefusalCode.InsufficientFunds, Assert.IsType<CommandResult.Refused>(results[0]).Why.Code);
         var blocks = new List<Block>();
-        for (var height = 1UL; await server.AskAsync(Bank, new FindBlock(0, height), default) is { } block; height++)
+        for (var height = 1UL; await server.RunAsync(Bank, new FindBlock(0, height), default) is { } block; height++)
         {
             blocks.Add(BlockCodec.Decode(block));
         }
@@ -33,7 +33,7 @@ public class LapseTests
         Assert.Equal(Count + 1, blocks.Sum(block => block.Entries.Count(entry => entry.IsLapse)));
         Assert.InRange(Assert.IsType<CommandResult.Done>(results[1]).Place.Height, 1UL, (ulong)blocks.Count - 1);
         var lapse = (TransactionEntry)blocks[^1].Entries[0];
-        Assert.Equal(lapse, (await server.AskAsync(Bank, new FindTransaction(lapse.Id), default))?.Creation);
+        Assert.Equal(lapse, (await server.RunAsync(Bank, new FindTransaction(lapse.Id), default))?.Creation);
     }
 
     [Theory]
@@ -77,7 +77,7 @@ public class LapseTests
 
         var why = Assert.IsType<CommandResult.Refused>(results[0]).Why;
         Assert.Equal((RefusalCode.InsufficientFunds, 1), (why.Code, why.Item));
-        var view = (await server.AskAsync(Bank, new FindAccount(AccountId.Parse("a")), default))!;
+        var view = (await server.RunAsync(Bank, new FindAccount(AccountId.Parse("a")), default))!;
         Assert.Equal((new Amount(Count), new Amount(Count)), (view.Account.Totals.CreditsPosted, view.Account.Totals.DebitsPosted));
         Assert.Empty(view.Grants);
     }
@@ -172,7 +172,7 @@ public class LapseTests
     private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses, EventKinds kinds = EventKinds.All)
     {
         var filter = new EventFilter("a", kinds).WithBalances(balances: true, crosses);
-        var page = await server.AskAsync(Bank, new ReadEvents(filter, [], 100), default);
+        var page = await server.RunAsync(Bank, new ReadEvents(filter, [], 100), default);
         var changes = page.Events.SelectMany(happened => happened.Balances!).Where(change => change.Account.Value == "a");
         return [.. changes.Select(change => $"{change.Before} {change.Balance} {change.Available}")];
     }

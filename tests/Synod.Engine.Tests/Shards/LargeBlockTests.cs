@@ -40,7 +40,7 @@ public class LargeBlockTests
 
         damage = true;
         await AssertListAsync(server, "1400");
-        var found = await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("t17")), default);
+        var found = await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("t17")), default);
         Assert.Equal(At(17).Transfers, found!.Creation.Transfers);
         Assert.Equal(OfShop("17"), found.Metadata);
     }
@@ -48,7 +48,7 @@ public class LargeBlockTests
     // A shop has one transaction in each block.
     private static async Task AssertListAsync(LocalLedgers server, string shop)
     {
-        var page = await server.AskAsync(Bank, new ListTransactions(new TransactionFilter { Metadata = OfShop(shop) }, null, 100), default);
+        var page = await server.RunAsync(Bank, new ListTransactions(new TransactionFilter { Metadata = OfShop(shop) }, null, 100), default);
         Assert.Equal(
             Enumerable.Range(0, Blocks).Reverse().Select(block => $"t{(block * InBlock) + int.Parse(shop, null)}"),
             page.Transactions.Select(view => view.Creation.Id.Value));

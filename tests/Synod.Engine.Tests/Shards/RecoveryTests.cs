@@ -65,7 +65,7 @@ public class RecoveryTests
         server = await machine.StartAsync();
 
         Assert.Equal("3", await server.BalanceAsync("a"));
-        Assert.NotNull(await server.AskAsync(Bank, new FindReceipt(TransactionId.Parse("t")), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindReceipt(TransactionId.Parse("t")), default));
         Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 3))).IsRepeat);
     }
 

@@ -54,9 +54,9 @@ public sealed class BackgroundFailureTests : IDisposable
     private async Task AssertReportsAsync(ILedgerService service)
     {
         const string Stopped = "The background task 'mending' has stopped until a restart. A bug.";
-        await Eventually.TrueAsync(() => service.Troubles.Contains(new Trouble(BackgroundWork.Mending, Stopped)));
+        await Eventually.TrueAsync(() => service.Health.Troubles.Contains(new Trouble(BackgroundWork.Mending, Stopped)));
 
-        Assert.Contains(Stopped, Assert.Single((await service.StatusAsync(default)).Processes).Warnings);
+        Assert.Contains(Stopped, Assert.Single((await service.Health.StatusAsync(default)).Processes).Warnings);
         var (_, text) = Assert.Single(_log.Lines, line => line.Level == LogLevel.Critical);
         Assert.StartsWith($"{Stopped}{typeof(InvalidOperationException)}", text, StringComparison.Ordinal);
         Assert.IsType<CommandResult.Done>((await service.CreateLedgerAsync(new CreateLedger(LedgerCluster.Bank, 1), default)).Result);

@@ -22,7 +22,7 @@ public class ClusterStatusTests
         {
             // A silo that was starved for some seconds says "starting" until its next beat.
             var status = await Eventually.ReadAsync(
-                async () => await ServiceOf(silo).StatusAsync(default),
+                async () => await ServiceOf(silo).Health.StatusAsync(default),
                 read => read.Processes.All(process => process.Unavailable?.Reason != UnavailableReason.Starting));
 
             Assert.Equal(3, status.Processes.Count);
@@ -39,12 +39,12 @@ public class ClusterStatusTests
         // The stopped silo's shards have no leader for a moment. The status request activates them.
         var (lost, left) = (cluster.Silos[1], cluster.Silos[0]);
         await cluster.StopAsync(lost);
-        var after = await ServiceOf(left).StatusAsync(default);
+        var after = await ServiceOf(left).Health.StatusAsync(default);
         Assert.DoesNotContain(after.Shards, shard => shard.Leader is null || shard.Leader == lost.SiloAddress.Endpoint.ToString());
 
         // A successor that has begun by itself may still be reading the blocks that its standby lacked.
         var caughtUp = await Eventually.ReadAsync(
-            async () => await ServiceOf(left).StatusAsync(default),
+            async () => await ServiceOf(left).Health.StatusAsync(default),
             read => read.Shards.All(shard => shard.Unavailable?.Reason != UnavailableReason.Starting));
         Assert.All(caughtUp.Shards, shard => Assert.Null(shard.Unavailable));
     }
@@ -60,7 +60,7 @@ public class ClusterStatusTests
         disks.Votes[0].IsGone = disks.Votes[2].IsGone = true;
 
         await UntilAllSayAsync([service], UnavailableReason.NoQuorum);
-        var status = await service.StatusAsync(default);
+        var status = await service.Health.StatusAsync(default);
         Assert.Equal([false, true, false], status.Processes[0].Acceptors.Select(problem => problem is null));
     }
 
@@ -128,7 +128,7 @@ public class ClusterStatusTests
     {
         foreach (var service in services)
         {
-            await Eventually.ReadAsync(async () => await service.CheckAsync(default), problem => problem?.Reason == reason);
+            await Eventually.ReadAsync(async () => await service.Health.CheckAsync(default), problem => problem?.Reason == reason);
         }
     }
 

@@ -73,7 +73,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             () => ShardSeenFrom(demoted).RunAsync(ConfirmLeadership.Instance, default).AsTask());
         Assert.Equal(UnavailableReason.NoQuorum, refused.Reason);
         var warning = $"{demoted.SiloAddress.Endpoint} is demoted";
-        Assert.Contains(Get<ILedgerService>(_third).Warnings, text => text.StartsWith(warning, StringComparison.Ordinal));
+        Assert.Contains(Get<ILedgerService>(_third).Health.Warnings, text => text.StartsWith(warning, StringComparison.Ordinal));
         var whole = await Eventually.ReadAsync(
             async () => await (await http.GetAsync("/health/whole")).Content.ReadAsStringAsync(),
             text => text.Contains(warning, StringComparison.Ordinal));
@@ -107,7 +107,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     {
         IndexOf(_follower).BeforeAppend = () => throw new InvalidOperationException("A bug.");
         await PayUntilPushedAsync();
-        await Eventually.TrueAsync(() => Get<ILedgerService>(_follower).Warnings.Any(
+        await Eventually.TrueAsync(() => Get<ILedgerService>(_follower).Health.Warnings.Any(
             warning => warning.Contains("has stopped, so a failover would be slow", StringComparison.Ordinal)));
         IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
 
@@ -151,11 +151,12 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         }
 
         var lag = $"{_follower.SiloAddress.Endpoint} has read";
-        await Eventually.ReadAsync(() => third.CheckVotingAsync(default).AsTask(), IsLag);
-        await Eventually.ReadAsync(() => third.CheckWholeAsync(default).AsTask(), IsLag);
+        await Eventually.ReadAsync(() => third.Health.CheckVotingAsync(default).AsTask(), IsLag);
+        await Eventually.ReadAsync(() => third.Health.CheckWholeAsync(default).AsTask(), IsLag);
 
         goesOn.SetResult();
-        await Eventually.TrueAsync(async () => (await third.CheckVotingAsync(default) ?? await third.CheckWholeAsync(default)) is null);
+        await Eventually.TrueAsync(
+            async () => (await third.Health.CheckVotingAsync(default) ?? await third.Health.CheckWholeAsync(default)) is null);
 
         bool IsLag(UnavailableException? why) => why?.Message.StartsWith(lag, StringComparison.Ordinal) == true;
     }
@@ -170,7 +171,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             return false;
         });
         var from = (await ShardSeenFrom(_third).RunAsync(ReadHead.Instance, default)).Seen.Height + 1;
-        var poll = Get<ILedgerService>(_third).AskAsync(LedgerCluster.Bank, new ReadBlocks(0, from, TimeSpan.FromMinutes(1)), default);
+        var poll = Get<ILedgerService>(_third).RunAsync(LedgerCluster.Bank, new ReadBlocks(0, from, TimeSpan.FromMinutes(1)), default);
         await polled.Task;
 
         Demote(_leader, version: 1);

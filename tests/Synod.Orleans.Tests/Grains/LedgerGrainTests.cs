@@ -101,7 +101,7 @@ public class LedgerGrainTests(SharedClusters clusters)
         var senders = new List<LedgerName>();
         foreach (var silo in cluster.Silos)
         {
-            var webhooks = silo.ServiceProvider.GetRequiredService<ILedgerService>().Webhooks!;
+            var webhooks = silo.ServiceProvider.GetRequiredService<ILedgerService>().Facts.Webhooks!;
             Assert.Equal([replayed], await webhooks.ListAsync(cluster.Name, default));
             Assert.Equal(created.Secret, "whsec_" + Convert.ToBase64String(webhooks.SecretsOf(cluster.Name, replayed)[0]));
             senders.AddRange(webhooks.LedgersSentHere.Intersect(await webhooks.LedgersSentHereAsync(default)));
@@ -116,20 +116,20 @@ public class LedgerGrainTests(SharedClusters clusters)
         Assert.Empty(await cluster.Ledger.ListWebhooksAsync(default));
         Assert.DoesNotContain(
             cluster.Name,
-            cluster.Silos.SelectMany(silo => silo.ServiceProvider.GetRequiredService<ILedgerService>().Webhooks!.LedgersSentHere));
+            cluster.Silos.SelectMany(silo => silo.ServiceProvider.GetRequiredService<ILedgerService>().Facts.Webhooks!.LedgersSentHere));
 
         await cluster.Ledger.CreateWebhookAsync(webhook, default);
         var renewed = (await cluster.Ledger.ChangeWebhookSecretAsync("orders", default))!;
         var services = cluster.Silos.Select(silo => silo.ServiceProvider.GetRequiredService<ILedgerService>()).ToArray();
-        await services[0].Webhooks!.NoteAsync(cluster.Name, renewed.State!, renewed.State!.Progress with { IsDead = true }, default);
+        await services[0].Facts.Webhooks!.NoteAsync(cluster.Name, renewed.State!, renewed.State!.Progress with { IsDead = true }, default);
         foreach (var service in services)
         {
-            Assert.Single((await service.StatusAsync(default)).Warnings, line => line.Contains("is dead", StringComparison.Ordinal));
+            Assert.Single((await service.Health.StatusAsync(default)).Warnings, line => line.Contains("is dead", StringComparison.Ordinal));
         }
 
         var moved = (await cluster.Ledger.ChangeWebhookUrlAsync("orders", "https://new.example", default))!;
         Assert.Equal([moved], await cluster.Ledger.ListWebhooksAsync(default));
-        Assert.Equal(renewed.Secret, "whsec_" + Convert.ToBase64String(services[^1].Webhooks!.SecretsOf(cluster.Name, moved)[0]));
+        Assert.Equal(renewed.Secret, "whsec_" + Convert.ToBase64String(services[^1].Facts.Webhooks!.SecretsOf(cluster.Name, moved)[0]));
     }
 
     [Theory]
@@ -183,8 +183,8 @@ public class LedgerGrainTests(SharedClusters clusters)
             await AnswersAsync(new FindEntryBundle(1, 0, 1));
             await AnswersAsync(new ReadBlocks(1, 1));
 
-            async Task AnswersAsync<T>(ILedgerQuestion<T> question) =>
-                Assert.NotNull(await ledgers.AskAsync(cluster.Name, question, default));
+            async Task AnswersAsync<T>(ILedgerQuery<T> question) =>
+                Assert.NotNull(await ledgers.RunAsync(cluster.Name, question, default));
         }
     }
 

@@ -32,11 +32,11 @@ public class MaxFormatTests
         }
 
         await Bank.SubmitAsync(cluster.Client, Bank.Pay("payment"));
-        Assert.Equal(12, (await LedgersOf(other).StatusAsync(default)).Format);
+        Assert.Equal(12, (await LedgersOf(other).Health.StatusAsync(default)).Format);
 
         await cluster.StopSiloAsync(limited);
         await Eventually.TrueAsync(async () => await Record.ExceptionAsync(() => RequireAsync(LedgersOf(other))) is null);
-        Assert.Equal(13, (await LedgersOf(other).StatusAsync(default)).Format);
+        Assert.Equal(13, (await LedgersOf(other).Health.StatusAsync(default)).Format);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public class MaxFormatTests
 
         var limited = await cluster.StartAdditionalSiloAsync();
 
-        Assert.Contains(LedgersOf(limited).Warnings, warning => warning.Contains("already has format 13", StringComparison.Ordinal));
+        Assert.Contains(LedgersOf(limited).Health.Warnings, warning => warning.Contains("already has format 13", StringComparison.Ordinal));
         await RequireAsync(LedgersOf(limited));
     }
 

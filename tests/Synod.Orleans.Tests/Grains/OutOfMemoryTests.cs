@@ -49,8 +49,8 @@ public sealed class OutOfMemoryTests : IAsyncLifetime
         Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_standby).Demoted);
         Assert.Equal("2", await ReadBalanceAsync());
         var ledgers = Get<ILedgerService>(_standby);
-        Assert.Contains(ledgers.Warnings, warning => warning.EndsWith(Demotion.OutOfMemory, StringComparison.Ordinal));
-        await Eventually.ReadAsync(() => ledgers.CheckWholeAsync(default).AsTask(), problem => problem is null);
+        Assert.Contains(ledgers.Health.Warnings, warning => warning.EndsWith(Demotion.OutOfMemory, StringComparison.Ordinal));
+        await Eventually.ReadAsync(() => ledgers.Health.CheckWholeAsync(default).AsTask(), problem => problem is null);
         await Eventually.TrueAsync(() => Get<SiloShards>(_leader).Health.HasLessRoomThanLeader);
     }
 

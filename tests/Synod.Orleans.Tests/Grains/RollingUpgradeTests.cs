@@ -52,7 +52,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         {
             await PayOnEachSiloAsync();
             await AssertRefusedAsync(next, old);
-            Assert.NotEqual(NextFormat, (await LedgersOf(next).StatusAsync(default)).Format);
+            Assert.NotEqual(NextFormat, (await LedgersOf(next).Health.StatusAsync(default)).Format);
 
             await _cluster.StopSiloAsync(leaving);
             old.Remove(leaving);
@@ -62,7 +62,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await LedgersOf(next).RequireFormatAsync(NextFormat, "a test", default);
         await PayOnEachSiloAsync();
 
-        Assert.Equal(NextFormat, (await LedgersOf(next).StatusAsync(default)).Format);
+        Assert.Equal(NextFormat, (await LedgersOf(next).Health.StatusAsync(default)).Format);
         Assert.Equal(_paid, await Bank.TillAsync(GrainsOf(next)));
     }
 

@@ -22,7 +22,7 @@ public class SignerChangeTests
         await using var cluster = await StartAsync(disks, probesFast: true);
         await cluster.OpenBankAsync(shards: 2);
         var ledgers = cluster.Silos[0].ServiceProvider.GetRequiredService<ILedgerService>();
-        var trusted = string.Concat((await ledgers.AskAsync(Bank, new ListVerifierKeys(), default)).Select(key => key + "\n"));
+        var trusted = string.Concat((await ledgers.RunAsync(Bank, new ListVerifierKeys(), default)).Select(key => key + "\n"));
         await PayAsync("before");
         var paying = Task.WhenAll(Enumerable.Range(0, 50).Select(i => PayAsync($"t{i}")));
         disks.Signer.Keys = new SigningKeys(next, [new SigningKey(disks.Signer.PublicKey, disks.Signer)]);
@@ -33,7 +33,7 @@ public class SignerChangeTests
         await PayAsync("after");
 
         ledgers = cluster.Silos[0].ServiceProvider.GetRequiredService<ILedgerService>();
-        var keys = TrustedKeys.Parse(trusted + string.Concat(await ledgers.AskAsync(Bank, new ListKeyChanges(), default)));
+        var keys = TrustedKeys.Parse(trusted + string.Concat(await ledgers.RunAsync(Bank, new ListKeyChanges(), default)));
         Assert.Equal(4, keys.Count);
         Assert.Equal(keys.ToHashSet(), TrustedKeys.Parse(await cluster.Ledger.KeyHistoryAsync(default)).ToHashSet());
         foreach (var id in (string[])["before", "changed", "after"])

@@ -33,7 +33,7 @@ public class SleepTests
         // The other silo reads the sweep's progress only once a minute.
         var sweeper = LeaderOf(cluster, ShardKey.Directory);
         var status = await Eventually.ReadAsync(
-            () => LedgersOf(sweeper).StatusAsync(default).AsTask(), read => read.Sleep is { Asleep: 1, SweptKey: not null });
+            () => LedgersOf(sweeper).Health.StatusAsync(default).AsTask(), read => read.Sleep is { Asleep: 1, SweptKey: not null });
         Assert.DoesNotContain(status.Shards, shard => shard.Key == Shard);
         await Eventually.TrueAsync(async () => await HeightAsync(cluster.Silos[0]) == 5);
 

@@ -39,7 +39,7 @@ public class StateLimitTests
         Assert.Equal(RefusalCode.ShardFull, refusal.Code);
         Assert.Contains("its standby silo", refusal.Detail, StringComparison.Ordinal);
         var ledgers = small.GetRequiredService<ILedgerService>();
-        await Eventually.TrueAsync(() => ledgers.Warnings.Any(warning => warning.Contains($"'{name}'", StringComparison.Ordinal)));
+        await Eventually.TrueAsync(() => ledgers.Health.Warnings.Any(warning => warning.Contains($"'{name}'", StringComparison.Ordinal)));
 
         await cluster.StopSiloAsync(large);
         await Eventually.TrueAsync(() => small.GetRequiredService<SiloShards>().FindLed(new(name, 0)) is { IsRecovered: true });

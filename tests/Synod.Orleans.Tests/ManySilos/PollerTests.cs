@@ -68,7 +68,7 @@ public sealed class PollerTests
         await Task.WhenAll(cluster.Ledgers.Select(ledger => cluster.PayAsync(0, ledger, "awake")));
         var (after, before) = (LedgerName.Parse("tenant-30"), cluster.Costs[Costs.AlarmReads]);
 
-        var heads = await cluster.All<ILedgerService>()[0].ReadHeadPageAsync(after, 5, default);
+        var heads = await cluster.All<ILedgerService>()[0].RunAsync(new ReadHeadPage(after, 5), default);
 
         Assert.Equal([3ul, 3ul, 3ul, 3ul], heads.Page(after, 4).Heads.Since(null).Heights.Values);
         Assert.InRange(cluster.Costs[Costs.AlarmReads] - before, 5, 10);

@@ -137,7 +137,7 @@ public sealed class ScalingTests(ITestOutputHelper output)
         await Eventually.TrueAsync(() => gate.Waiting == silos);
         gate.AllowEachSilo(int.MaxValue);
         await minute;
-        await Task.WhenAll(cluster.All<ILedgerService>().Select(ledgers => ledgers.CheckWholeAsync(default).AsTask()));
+        await Task.WhenAll(cluster.All<ILedgerService>().Select(ledgers => ledgers.Health.CheckWholeAsync(default).AsTask()));
 
         var costs = await cluster.TakeWhenIdleAsync();
         var title = $"{silos} silos on {accounts} accounts, {costs.HeartbeatsPerTick} heartbeats a tick. A silo";

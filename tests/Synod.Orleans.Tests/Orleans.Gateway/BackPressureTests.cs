@@ -73,7 +73,7 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
         _clock.Advance(patience);
 
         Assert.Equal(UnavailableReason.Overloaded, (await Assert.ThrowsAsync<UnavailableException>(() => waiting)).Reason);
-        Assert.Contains("refuses some as overloaded", string.Concat(_silo.Ledgers.Warnings), StringComparison.Ordinal);
+        Assert.Contains("refuses some as overloaded", string.Concat(_silo.Ledgers.Health.Warnings), StringComparison.Ordinal);
         Assert.Superset(new HashSet<string> { "synod.calls.waiting", "synod.calls.refused" }, measured.ToHashSet());
         await AssertOnlyPaidAsync(running);
     }

@@ -50,7 +50,7 @@ public sealed class ApplicationTests : IDisposable
         await client.OpenAccountAsync(Shop, cash);
 
         var ledgers = services.GetRequiredService<Engine.Hosts.ILedgerService>();
-        await Eventually.ReadAsync(() => ledgers.StatusAsync(default).AsTask(), status => status.Sleep is { Awake: 1, Asleep: 1 });
+        await Eventually.ReadAsync(() => ledgers.Health.StatusAsync(default).AsTask(), status => status.Sleep is { Awake: 1, Asleep: 1 });
 
         Assert.False((await client.OpenAccountAsync(Shop, cash)).IsNew);
     }
@@ -67,7 +67,7 @@ public sealed class ApplicationTests : IDisposable
 
         Assert.Equal((409, "upgrade-incomplete"), (raise.Status, raise.Problem.Code));
         Assert.Contains("--max-format 12 (MaxFormat", raise.Message, StringComparison.Ordinal);
-        Assert.Equal(12, (await services.GetRequiredService<Engine.Hosts.ILedgerService>().StatusAsync(default)).Format);
+        Assert.Equal(12, (await services.GetRequiredService<Engine.Hosts.ILedgerService>().Health.StatusAsync(default)).Format);
     }
 
     [Fact]

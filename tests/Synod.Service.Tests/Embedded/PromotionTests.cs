@@ -72,7 +72,7 @@ public sealed class PromotionTests : IDisposable
         await first.LookAsync(default);
 
         Assert.StartsWith(
-            $"The read replica {promoted.Addresses.Single()} was promoted", shown.Unavailable?.Message, StringComparison.Ordinal);
+            $"The read replica {promoted.Addresses.Single()} was promoted", shown.Health.Unavailable?.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class PromotionTests : IDisposable
         await using var store = DirectoryStore.Open(Old, null, null);
         await using var source = store.CreateLedgers(TimeProvider.System, NullLoggerFactory.Instance);
         await source.StartAsync(default);
-        Assert.True(await source.AskAsync(LedgerName.Parse("shop"), new NoteFollower(follower.Addresses.Single()), default));
+        Assert.True(await source.RunAsync(LedgerName.Parse("shop"), new NoteFollower(follower.Addresses.Single()), default));
         return follower;
     }
 }

@@ -47,6 +47,17 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Both_check_the_arguments_of_a_write()
+    {
+        var ofItself = new ReverseTransaction(TransactionId.Parse("t-1"), TransactionId.Parse("t-1"));
+
+        await AssertFailsSameAsync(400, "malformed-request", client => client.ReverseAsync(Shop, ofItself));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitBatchAsync(Shop, [ofItself]));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitAsync(LedgerName.Directory, Pay("t-1", 5)));
+        await AssertFailsSameAsync(400, "malformed-request", client => client.SetChartAsync(LedgerName.Directory, []));
+    }
+
+    [Fact]
     public async Task A_deletion_is_the_same_for_both()
     {
         await AssertSameAsync(client => client.DeleteLedgerAsync(Shop));

@@ -33,7 +33,7 @@ internal sealed class QuietChecker(Deployment deployment, ReceiptChecker receipt
 
     private async Task CheckAllAsync(SimProcess process, ILedgerService service)
     {
-        var view = await service.FindLedgerAsync(Topology.Ledger, CancellationToken.None);
+        var view = await service.RunAsync(new DescribeLedger(Topology.Ledger), CancellationToken.None);
         Require(view is not null, $"{process} does not know the ledger.");
         foreach (var head in view!.Heads)
         {
@@ -60,14 +60,14 @@ internal sealed class QuietChecker(Deployment deployment, ReceiptChecker receipt
     {
         foreach (var (id, plain) in chain.Books.Accounts.ToArray())
         {
-            var view = await service.AskAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Local), CancellationToken.None);
+            var view = await service.RunAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Local), CancellationToken.None);
             Require(view is not null && view.Account.Totals == plain.ToTotals(), $"{process}: account {id} is {view?.Account}.");
         }
 
         if (chain.Books.Accounts.Count > 0)
         {
             var id = random.Pick([.. chain.Books.Accounts.Keys]);
-            var page = await service.AskAsync(
+            var page = await service.RunAsync(
                 Topology.Ledger, new ReadStatement(id, null, 1000, Consistency: ReadConsistency.Local), CancellationToken.None);
             Require(page is not null, $"{process}: there is no statement of {id}.");
             var last = page!.Lines is [var line, ..] ? line.After : default;
@@ -85,10 +85,10 @@ internal sealed class QuietChecker(Deployment deployment, ReceiptChecker receipt
         for (var i = 0; i < Samples; i++)
         {
             var id = random.Pick([.. chain.Books.Transactions.Keys]);
-            var view = await service.AskAsync(Topology.Ledger, new FindTransaction(id, ReadConsistency.Local), CancellationToken.None);
+            var view = await service.RunAsync(Topology.Ledger, new FindTransaction(id, ReadConsistency.Local), CancellationToken.None);
             Require(
                 view is not null && view.Creation.Equals(chain.Books.Transactions[id]), $"{process}: transaction {id} is {view}.");
-            var receipt = await service.AskAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None);
+            var receipt = await service.RunAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None);
             Require(receipt is not null, $"{process}: there is no receipt of {id}.");
             receipts.HandedOut(id, receipt!);
         }
@@ -98,7 +98,7 @@ internal sealed class QuietChecker(Deployment deployment, ReceiptChecker receipt
     {
         var chosen = random.Pick(chain.Blocks);
         var height = chosen.Block.Header.Height;
-        var bytes = await service.AskAsync(Topology.Ledger, new FindBlock(chain.Shard.Number, height), CancellationToken.None);
+        var bytes = await service.RunAsync(Topology.Ledger, new FindBlock(chain.Shard.Number, height), CancellationToken.None);
         Require(
             bytes is { } served && BlockErasure.IsCopyOf(chosen.Value, served),
             $"{process}: block {height} of {chain.Shard} is not the chosen one.");

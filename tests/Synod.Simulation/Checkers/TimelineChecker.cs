@@ -83,10 +83,10 @@ internal sealed class TimelineChecker
     /// </summary>
     public async Task CheckReceiptsAsync(SlotDisk disk, IEnumerable<ShardKey> shards, ILedgerService ledgers)
     {
-        var keys = TrustedKeys.Parse(await ledgers.AskAsync(Topology.Ledger, new ReadKeyHistory(), default));
+        var keys = TrustedKeys.Parse(await ledgers.RunAsync(Topology.Ledger, new ReadKeyHistory(), default));
         foreach (var id in shards.SelectMany(shard => EntriesIn(disk, shard)).OfType<TransactionPosted>().Select(one => one.Id).ToArray())
         {
-            var now = KeyOf(await ledgers.AskAsync(Topology.Ledger, new FindReceipt(id), default), keys);
+            var now = KeyOf(await ledgers.RunAsync(Topology.Ledger, new FindReceipt(id), default), keys);
             var before = KeyOf(_receipts.Find(issued => issued.Id == id).File, keys);
             Require(now is not null, Checkers.ReceiptsVerify, $"{id} has no receipt that verifies.");
             Require(

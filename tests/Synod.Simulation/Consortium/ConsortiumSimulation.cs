@@ -68,7 +68,7 @@ internal sealed class ConsortiumSimulation
         _keys.Single(key => key.PublicKey.Span.SequenceEqual(list.Members[list.NumberOf(name)].Key.PublicKey.Span));
 
     private static Task<ConsortiumView?> ChangeAsync(LocalLedgers ledgers, MemberList? next, bool isAfterStop) =>
-        ledgers.AskAsync(Topology.Ledger, new ChangeMembers(next?.ToString(), isAfterStop), CancellationToken.None).AsTask();
+        ledgers.RunAsync(Topology.Ledger, new ChangeMembers(next?.ToString(), isAfterStop), CancellationToken.None).AsTask();
 
     private void RunPhases()
     {

@@ -73,7 +73,7 @@ internal sealed class SimMember(ConsortiumSimulation run, string name)
     {
         run.World.Log($"{name} has an empty disk");
         (_votes, _index, Folder) = (new SlotDisk(0), new MemoryShardIndex(), new MemberFolder());
-        Commands.Enqueue(async ledgers => await ledgers.JoinAsync(membership, CancellationToken.None));
+        Commands.Enqueue(async ledgers => await ledgers.RunAsync(new JoinConsortium(Topology.Ledger, membership), CancellationToken.None));
         Restart();
     }
 
@@ -116,7 +116,7 @@ internal sealed class SimMember(ConsortiumSimulation run, string name)
     {
         var (id, from, to) = (TransactionId.Parse($"{name}:{_paid}"), AccountId.Parse(name + ":mint"), AccountId.Parse(name + ":cash"));
         if (run.Checker.LastPayment is { } earlier
-            && await ledgers.AskAsync(Topology.Ledger, new FindTransaction(earlier.Id), CancellationToken.None) is null
+            && await ledgers.RunAsync(Topology.Ledger, new FindTransaction(earlier.Id), CancellationToken.None) is null
             && Shard!.Consortium!.Self is not null)
         {
             earlier.WasMissed = true;
@@ -128,11 +128,11 @@ internal sealed class SimMember(ConsortiumSimulation run, string name)
             new OpenAccount(from, Asset) { Overdraft = Overdraft.Unlimited }, new OpenAccount(to, Asset),
             new SubmitTransaction(id, new Transfer(from, to, new Amount(1))) { Metadata = metadata! },
         ];
-        if (await ledgers.SubmitAsync(Topology.Ledger, commands, CancellationToken.None) is [.., CommandResult.Done done])
+        if (await ledgers.SubmitAsync(Topology.Ledger, commands, batch: null, CancellationToken.None) is [.., CommandResult.Done done])
         {
             (_paid, Payments) = (_paid + 1, Math.Max(0, Payments - 1));
             var payment = run.Checker.Acknowledged(id, done.Place.Index);
-            payment.Receipt = await ledgers.AskAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None);
+            payment.Receipt = await ledgers.RunAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Synod.Consensus;
+using Synod.Engine.Hosts;
 using Synod.Engine.Ports;
 using Synod.Engine.Replicas;
 using Synod.Ledger;
@@ -87,7 +88,8 @@ internal sealed class DeletionSimulation
         Achieve(server => server.CreateAsync(TenantServer.Neighbour, 1), "The other ledger is not created.");
         Achieve(server => server.PayAsync(Topology.Ledger), "The first payment fails.");
         Achieve(
-            async server => (_listedAsOpen = (await server.Ledgers.FindLedgerAsync(Topology.Ledger, default))?.Info) is not null,
+            async server =>
+                (_listedAsOpen = (await server.Ledgers.RunAsync(new DescribeLedger(Topology.Ledger), default))?.Info) is not null,
             "The ledger is not listed.");
         if (_random.Chance(0.5))
         {

@@ -17,7 +17,7 @@ internal sealed class StaleSilo(LedgerInfo copied, HostPorts ports, ShardOptions
 
     protected override ICheckpointSigner Signer => ports.Signer;
 
-    protected override IShard Directory => DirectoryShards.Shards[0];
+    protected internal override IShard Directory => DirectoryShards.Shards[0];
 
     protected override LedgerShards DirectoryShards => throw new InvalidOperationException("A payment has asked the directory.");
 
@@ -25,7 +25,7 @@ internal sealed class StaleSilo(LedgerInfo copied, HostPorts ports, ShardOptions
 
     protected override LedgerInfo? FindInCopy(LedgerName name) => copied;
 
-    protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => _ledger ??= LeadAsync();
+    protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info) => _ledger ??= LeadAsync();
 
     private async Task<LedgerShards> LeadAsync()
     {

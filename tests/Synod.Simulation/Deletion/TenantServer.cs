@@ -71,8 +71,8 @@ internal sealed class TenantServer
     }
 
     public async Task<bool> CreateAsync(LedgerName ledger, int shards) =>
-        (await Ledgers.CreateLedgerAsync(ledger, shards, default)).Result is CommandResult.Done
-        && (await Ledgers.SubmitAsync(ledger, [.. Enumerable.Range(0, Accounts).Select(Opening)], default))
+        (await Ledgers.RunAsync(new CreateAndOpenLedger(new(ledger, shards)), default)).Result is CommandResult.Done
+        && (await Ledgers.SubmitAsync(ledger, [.. Enumerable.Range(0, Accounts).Select(Opening)], batch: null, default))
             .All(result => result is CommandResult.Done);
 
     /// <summary>Pays, or reserves for a second; true if that was acknowledged.</summary>
@@ -84,7 +84,7 @@ internal sealed class TenantServer
             _random.Chance(0.2) ? new PendingTerms(TimeoutSeconds: 1) : null, Metadata.None, default);
         CommandResult? result = null;
         var service = _stale ?? (LedgerService)Ledgers;
-        await TryAsync(async () => result = (await service.SubmitAsync(ledger, [payment], default))[0]);
+        await TryAsync(async () => result = (await service.SubmitAsync(ledger, [payment], batch: null, default))[0]);
         if (result is CommandResult.Done done)
         {
             DeletionChecker.Require(!isOver, $"{Process} acknowledges a payment after the tombstone.");

@@ -59,7 +59,7 @@ internal sealed class SimSilo(
     protected override ICheckpointSigner Signer => ports.Signer;
 
     /// <inheritdoc/>
-    protected override IShard Directory => _led[0];
+    protected internal override IShard Directory => _led[0];
 
     /// <inheritdoc/>
     protected override LedgerShards DirectoryShards =>
@@ -121,7 +121,7 @@ internal sealed class SimSilo(
         _ledgers.TryGetValue(name, out var ledger) && ledger.IsCompletedSuccessfully ? ledger.Result : null;
 
     /// <inheritdoc/>
-    protected override Task<LedgerShards> OpenAsync(LedgerInfo info) =>
+    protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info) =>
         _ledgers.TryGetValue(info.Name, out var ledger) ? ledger : _ledgers[info.Name] = LeadAsync(info);
 
     /// <inheritdoc/>

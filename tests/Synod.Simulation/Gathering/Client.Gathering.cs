@@ -1,3 +1,4 @@
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 
 namespace Synod.Simulation;
@@ -33,6 +34,6 @@ internal sealed partial class Client
         _server = _random.Pick(_deployment.ServerNames);
         var scene = new SilentShardScene(await OpenRaceAccountsAsync(), _deployment.Topology.Options, _random.Fork());
         var (process, service) = _deployment.ServerOf(_server)!.Value;
-        process.Run(async () => IsDone = await service.AskAsync(Topology.Ledger, scene, CancellationToken.None));
+        process.Run(async () => IsDone = await service.RunAsync(Topology.Ledger, scene, CancellationToken.None));
     });
 }

@@ -7,16 +7,16 @@ namespace Synod.Simulation;
 
 /// <summary>
 /// One group pays between all pairs of shards, with and without funds. A shard is silent until the payments that do not need it are
-/// answered, so the scene never ends if one of them waits for it. The scene is a question, because that gets a server's shards.
+/// answered, so the scene never ends if one of them waits for it. The scene is a query, because that gets a server's shards.
 /// </summary>
 /// <param name="accounts">For each shard, an account that may owe, and one that may not.</param>
 /// <param name="options">How shards behave.</param>
 /// <param name="random">Picks the shard, and the order of the payments.</param>
-internal sealed class SilentShardScene(AccountId[][] accounts, ShardOptions options, SimRandom random) : ILedgerQuestion<bool>
+internal sealed class SilentShardScene(AccountId[][] accounts, ShardOptions options, SimRandom random) : ILedgerQuery<bool>
 {
     public string Kind => "scene";
 
-    async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<bool> ILedgerQuery<bool>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var (silent, silence) = (random.Below(accounts.Length), new TaskCompletionSource());
         var router = new LedgerShards(

@@ -1,3 +1,4 @@
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -109,7 +110,7 @@ internal sealed partial class Client
     {
         var reply = await CallAsync(
             $"read account {id}",
-            s => s.AskAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Strong), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Strong), CancellationToken.None));
         if (reply.Value is { } view)
         {
             ChainOf(view.Seen).SawGrants(view);
@@ -235,7 +236,7 @@ internal sealed partial class Client
         {
             var reply = await CallAsync(
                 string.Join(", ", commands.Select(command => command.GetType().Name)),
-                s => s.SubmitBatchAsync(Topology.Ledger, commands, atomic, preview, CancellationToken.None));
+                s => s.SubmitAsync(Topology.Ledger, commands, new BatchOptions(atomic, preview), CancellationToken.None));
             Answers += reply.Value?.Count(result => result is not CommandResult.Failed) ?? 0;
             foreach (var (command, result) in commands.Zip(reply.Value ?? []))
             {

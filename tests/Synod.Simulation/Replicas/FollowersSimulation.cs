@@ -1,5 +1,6 @@
 using System.Text;
 using Synod.Consensus;
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Engine.Ports;
 using Synod.Engine.Replicas;
@@ -214,7 +215,7 @@ internal sealed class FollowersSimulation : IDisposable
             await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(400)));
             try
             {
-                var sums = await follower.AskAsync(Topology.Ledger, new SumAccounts(new SumFilter()), CancellationToken.None);
+                var sums = await follower.RunAsync(Topology.Ledger, new SumAccounts(new SumFilter()), CancellationToken.None);
                 _reads++;
                 if (sums.FirstOrDefault(sum => sum.Debits != sum.Credits) is { } uneven)
                 {
@@ -243,7 +244,7 @@ internal sealed class FollowersSimulation : IDisposable
             await _process.PassAsync(TimeSpan.FromSeconds(5));
             foreach (var shard in _shards)
             {
-                Verify((await _follower!.AskAsync(shard.Ledger, new FindCheckpoint(shard.Number), CancellationToken.None))!);
+                Verify((await _follower!.RunAsync(shard.Ledger, new FindCheckpoint(shard.Number), CancellationToken.None))!);
             }
 
             isChecked = true;

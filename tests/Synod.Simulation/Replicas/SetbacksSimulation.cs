@@ -123,7 +123,7 @@ internal sealed class SetbacksSimulation
         var isChecked = false;
         _service.Process!.Run(async () =>
         {
-            Checker.CheckEnd(_service.Disk, _shards[1..], await _service.Ledgers!.AskAsync(Topology.Ledger, new ReadKeyHistory(), default));
+            Checker.CheckEnd(_service.Disk, _shards[1..], await _service.Ledgers!.RunAsync(Topology.Ledger, new ReadKeyHistory(), default));
             isChecked = true;
         });
         Require(() => isChecked, "The service does not answer.");
@@ -140,7 +140,7 @@ internal sealed class SetbacksSimulation
         {
             for (var shard = 0; shard < Shards; shard++)
             {
-                await _service.Ledgers!.AskAsync(Topology.Ledger, new FindCheckpoint(shard), default);
+                await _service.Ledgers!.RunAsync(Topology.Ledger, new FindCheckpoint(shard), default);
             }
 
             _service.Keys!.HasForgotten = true;
@@ -262,7 +262,7 @@ internal sealed class SetbacksSimulation
             var question = new ReadEvents(new EventFilter("", EventKinds.All), cursor, _random.Pick([1, 3, 100]));
             try
             {
-                var page = await site.CallAsync(reader, "events", ledgers => ledgers.AskAsync(Topology.Ledger, question, default).AsTask());
+                var page = await site.CallAsync(reader, "events", ledgers => ledgers.RunAsync(Topology.Ledger, question, default).AsTask());
                 var events = page?.Events.ToList() ?? [];
                 events.ForEach(Checker.Read);
 

@@ -23,13 +23,13 @@ internal sealed class SimBlockSource(
         ShardKey shard, ulong from, TimeSpan wait, CancellationToken cancellationToken) => Convert.FromBase64String(await AskAsync(
             shard, $"{shard} from {from}", wait,
             async ledgers => Convert.ToBase64String(
-                (await ledgers.AskAsync(shard.Ledger, new ReadBlocks(shard.Number, from, wait), CancellationToken.None))!.Value.Span),
+                (await ledgers.RunAsync(shard.Ledger, new ReadBlocks(shard.Number, from, wait), CancellationToken.None))!.Value.Span),
             cancellationToken));
 
     public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(
         ShardKey shard, ulong oldSize, ulong? height, CancellationToken cancellationToken) => Encoding.UTF8.GetBytes(await AskAsync(
             shard, $"prove {shard} since {oldSize}", TimeSpan.Zero,
-            async ledgers => (await ledgers.AskAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), default))!,
+            async ledgers => (await ledgers.RunAsync(shard.Ledger, new ProveCheckpoint(shard.Number, oldSize, height), default))!,
             cancellationToken));
 
     public async ValueTask<ShardHeights?> ReadHeadsAsync(Timestamp? since, CancellationToken cancellationToken) =>
@@ -44,8 +44,8 @@ internal sealed class SimBlockSource(
             async ledgers =>
             {
                 var heads = since is { } time
-                    ? await ledgers.AddChangedHeadsAsync(await ledgers.ReadRecentHeadsAsync(default), time, default)
-                    : await ledgers.ReadHeadsAsync(default);
+                    ? await ledgers.RunAsync(new AddChangedHeads(await ledgers.RunAsync(new ReadRecentHeads(), default), time), default)
+                    : await ledgers.RunAsync(new ReadAllHeads(), default);
                 return select(heads with { Sleeps = heads.Sleeps || Sleeps });
             },
             cancellationToken);

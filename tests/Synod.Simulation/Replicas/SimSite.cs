@@ -103,8 +103,8 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
 
     async Task<ReplicaReport> IReplicaProbe.AskAsync(string address, CancellationToken cancellationToken) =>
         await run.SiteAt(address).CallAsync(Process!, "who are you", async ledgers => new ReplicaReport(
-            address, ledgers.Role,
-            string.Concat(await ledgers.AskAsync(LedgerName.Directory, new ListKeyChanges(), CancellationToken.None))))
+            address, ledgers.Health.Role,
+            string.Concat(await ledgers.RunAsync(LedgerName.Directory, new ListKeyChanges(), CancellationToken.None))))
         ?? new ReplicaReport(address, null, null);
 
     private static AccountId AccountOf(int number) => AccountId.Parse($"a{number % Accounts}");
@@ -119,17 +119,17 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
             await ledgers.AskFollowersAsync(CancellationToken.None);
             ledgers.WatchFollowers(process.Time, _ => IsFenced = true);
             isWatched = true;
-            await ledgers.CreateLedgerAsync(Topology.Ledger, run.Shards, CancellationToken.None);
+            await ledgers.RunAsync(new CreateAndOpenLedger(new(Topology.Ledger, run.Shards)), CancellationToken.None);
             await SubmitAsync(ledgers, [.. Enumerable.Range(0, Accounts)
                 .Select(n => new OpenAccount(AccountOf(n), Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })]);
             while (!run.IsEnding)
             {
-                await ledgers.AskAsync(Topology.Ledger, new NoteFollower(run.Follower.Name), CancellationToken.None);
+                await ledgers.RunAsync(Topology.Ledger, new NoteFollower(run.Follower.Name), CancellationToken.None);
                 await PayAsync(ledgers);
                 if (_random.Chance(0.25))
                 {
                     var yesterday = Timestamp.From(process.Time.GetUtcNow().AddDays(-1));
-                    await ledgers.CloseBooksAsync(Topology.Ledger, yesterday, CancellationToken.None);
+                    await ledgers.RunAsync(new CloseLedgerBooks(Topology.Ledger, yesterday), CancellationToken.None);
                 }
 
                 await process.PassAsync(TimeSpan.FromMilliseconds(_random.Below(_payments < 8 ? _random.Pick([5, 60, 400]) : 20_000)));
@@ -156,12 +156,13 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
             await SubmitAsync(ledgers, [new SubmitTransaction(id, [transfer], null, Metadata.None, default)]);
         }
 
-        if (await ledgers.AskAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None) is { } receipt)
+        if (await ledgers.RunAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None) is { } receipt)
         {
             run.Checker.Issued(id, receipt);
         }
     }
 
     private async Task SubmitAsync(LocalLedgers ledgers, Command[] commands) =>
-        Acknowledged += (await ledgers.SubmitAsync(Topology.Ledger, commands, CancellationToken.None)).OfType<CommandResult.Done>().Count();
+        Acknowledged += (await ledgers.SubmitAsync(Topology.Ledger, commands, batch: null, CancellationToken.None))
+            .OfType<CommandResult.Done>().Count();
 }

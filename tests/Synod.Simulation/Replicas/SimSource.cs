@@ -97,7 +97,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
 
     private async Task WorkAsync(SimProcess process, LocalLedgers ledgers)
     {
-        await ledgers.CreateLedgerAsync(Topology.Ledger, shards, CancellationToken.None);
+        await ledgers.RunAsync(new CreateAndOpenLedger(new(Topology.Ledger, shards)), CancellationToken.None);
         await SubmitAsync(ledgers, [.. Enumerable.Range(0, Accounts)
             .Select(n => new OpenAccount(AccountOf(n), Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })]);
         HasLedger = true;
@@ -113,7 +113,7 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
 
         foreach (var id in erased.OrderBy(id => id.Value, StringComparer.Ordinal))
         {
-            await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(id), CancellationToken.None);
+            await ledgers.RunAsync(new EraseLedgerMetadata(Topology.Ledger, new MetadataOwner(id)), CancellationToken.None);
         }
 
         IsDone = true;
@@ -128,11 +128,11 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
         {
             case 0:
                 var yesterday = Timestamp.From(process.Time.GetUtcNow().AddDays(-1));
-                await ledgers.CloseBooksAsync(Topology.Ledger, yesterday, CancellationToken.None);
+                await ledgers.RunAsync(new CloseLedgerBooks(Topology.Ledger, yesterday), CancellationToken.None);
                 break;
             case 1 or 2:
                 erased.Add(earlier);
-                await ledgers.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(earlier), CancellationToken.None);
+                await ledgers.RunAsync(new EraseLedgerMetadata(Topology.Ledger, new MetadataOwner(earlier)), CancellationToken.None);
                 break;
             case 3 or 4:
                 await SubmitAsync(ledgers, new SubmitTransaction(id, [transfer], default(PendingTerms), secret, default));
@@ -151,5 +151,5 @@ internal sealed class SimSource(World world, string name, int shards, ICheckpoin
     }
 
     private static async Task SubmitAsync(LocalLedgers ledgers, params Command[] commands) =>
-        await ledgers.SubmitAsync(Topology.Ledger, commands, CancellationToken.None);
+        await ledgers.SubmitAsync(Topology.Ledger, commands, batch: null, CancellationToken.None);
 }

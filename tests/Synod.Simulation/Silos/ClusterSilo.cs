@@ -85,7 +85,7 @@ internal sealed partial class ClusterSilo : LedgerService
         .. Trouble.Of(BackgroundWork.Keys, Access.Trouble),
     ];
 
-    protected override IShard Directory { get; }
+    protected internal override IShard Directory { get; }
 
     protected override ICheckpointSigner Signer => _ports.Signer;
 
@@ -119,7 +119,7 @@ internal sealed partial class ClusterSilo : LedgerService
 
     protected override LedgerInfo? FindInCopy(LedgerName name) => Shards.FindInCurrentCopy(name);
 
-    protected override Task<LedgerShards> OpenAsync(LedgerInfo info) =>
+    protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info) =>
         Task.FromResult(FindOpen(info.Name) ?? (_open[info.Name] = Route(info)));
 
     protected override Shard? FindLed(ShardKey shard) => Shards.FindLed(shard);

@@ -288,7 +288,8 @@ internal sealed partial class SleepSimulation
         Ask(
             async server =>
             {
-                var (status, heads) = (await server.Ledgers.StatusAsync(default), await server.Ledgers.ReadHeadsAsync(default));
+                var status = await server.Ledgers.StatusAsync(default);
+                var heads = await server.Ledgers.RunAsync(new ReadAllHeads(), default);
                 AlarmChecker.Require(Checkers.IdleIsFree, writes == TenantWrites, "An idle ledger writes.");
                 AlarmChecker.Require(Checkers.IdleIsFree, status.Sleep is { Awake: 1, Overdue: 0 }, $"The status has {status.Sleep}.");
                 AlarmChecker.Require(Checkers.SleepersWake, status.Sleep!.SweptKey is not null, "The sweep does not end.");

@@ -14,9 +14,10 @@ internal sealed class TenantClients(LedgerService ledgers, SimProcess process, A
 
     public async Task<bool> CreateAsync(LedgerName ledger, int shards = 1)
     {
-        await ledgers.CreateLedgerAsync(ledger, shards, default);
+        await ledgers.RunAsync(new CreateAndOpenLedger(new(ledger, shards)), default);
         var opened = await ledgers.SubmitAsync(
-            ledger, [.. Accounts.Select(id => new OpenAccount(id, Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })], default);
+            ledger, [.. Accounts.Select(id => new OpenAccount(id, Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })],
+            batch: null, default);
         if (ledger == SleepSimulation.Watched)
         {
             await ledgers.Webhooks.CreateAsync(ledger, new Webhook("all", "https://example.com", new("", EventKinds.All), false), default);
@@ -37,7 +38,7 @@ internal sealed class TenantClients(LedgerService ledgers, SimProcess process, A
         }
 
         CommandResult? result = null;
-        await TryAsync(async () => result = (await ledgers.SubmitAsync(ledger, [payment], default))[0]);
+        await TryAsync(async () => result = (await ledgers.SubmitAsync(ledger, [payment], batch: null, default))[0]);
         if (result is CommandResult.Done done)
         {
             chains.Acknowledged(ledger, payment, done.Place);
@@ -83,10 +84,10 @@ internal sealed class TenantClients(LedgerService ledgers, SimProcess process, A
     private async Task SendEventsAsync(LedgerName ledger)
     {
         var state = (await ledgers.Webhooks.ListAsync(ledger, default))[0];
-        var page = await ledgers.AskAsync(ledger, new ReadEvents(state.Webhook.Filter, state.Progress.Next, Limit: 100), default);
+        var page = await ledgers.RunAsync(ledger, new ReadEvents(state.Webhook.Filter, state.Progress.Next, Limit: 100), default);
         if (page.Events.Count == 0)
         {
-            await ledgers.AskAsync(ledger, new AwaitEvents(state.Webhook.Filter, page, TimeSpan.FromSeconds(10)), default);
+            await ledgers.RunAsync(ledger, new AwaitEvents(state.Webhook.Filter, page, TimeSpan.FromSeconds(10)), default);
         }
         else
         {

@@ -69,10 +69,10 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
     public async Task OpenAsync()
     {
         await Ledgers.StartAsync(default);
-        await Ledgers.CreateLedgerAsync(Topology.Ledger, shards, default);
+        await Ledgers.RunAsync(new CreateAndOpenLedger(new(Topology.Ledger, shards)), default);
         Command[] accounts = [.. Enumerable.Range(0, Accounts)
             .Select(n => new OpenAccount(AccountOf(n), Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })];
-        await Ledgers.SubmitAsync(Topology.Ledger, accounts, default);
+        await Ledgers.SubmitAsync(Topology.Ledger, accounts, batch: null, default);
     }
 
     /// <summary>Pays, and returns the ordinary receipt. The run fails if that takes long, whatever the witnesses do.</summary>
@@ -80,7 +80,8 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
     {
         var (id, debit, start) = (TransactionId.Parse($"{name}-{++_payments}"), _random.Below(Accounts), world.Now);
         var transfer = new Transfer(AccountOf(debit), AccountOf(debit + 1), new Amount(5));
-        await Ledgers.SubmitAsync(Topology.Ledger, [new SubmitTransaction(id, [transfer], null, Metadata.None, default)], default);
+        await Ledgers.SubmitAsync(
+            Topology.Ledger, [new SubmitTransaction(id, [transfer], null, Metadata.None, default)], batch: null, default);
         return await AskAsync(new FindReceipt(id)) is { } receipt && world.Now - start < TimeSpan.FromSeconds(0.5)
             ? receipt
             : throw new SimulationFailedException(Checkers.Progress, $"The payment {id} has failed, or has waited.");
@@ -115,7 +116,7 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
         }
     }
 
-    private ValueTask<T> AskAsync<T>(ILedgerQuestion<T> question) => Ledgers.AskAsync(Topology.Ledger, question, default);
+    private ValueTask<T> AskAsync<T>(ILedgerQuery<T> question) => Ledgers.RunAsync(Topology.Ledger, question, default);
 
     private static AccountId AccountOf(int number) => AccountId.Parse($"a{number % Accounts}");
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Synod.Engine.Hosts;
 using Synod.Ledger;
 using Synod.Runtime;
 
@@ -31,14 +32,15 @@ internal sealed partial class Client
 
     private async Task<bool> OpenAndEraseAsync(OpenAccount open, ErasureChecker erasures)
     {
-        var opened = await CallAsync($"open {open.Id}", s => s.SubmitAsync(Topology.Ledger, [open], CancellationToken.None));
+        var opened = await CallAsync($"open {open.Id}", s => s.SubmitAsync(Topology.Ledger, [open], batch: null, CancellationToken.None));
         if (opened.Value is not [CommandResult.Done { Place: var place }])
         {
             return false;
         }
 
         var erased = await CallAsync(
-            $"erase {open.Id}", s => s.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(open.Id), CancellationToken.None));
+            $"erase {open.Id}",
+            s => s.RunAsync(new EraseLedgerMetadata(Topology.Ledger, new MetadataOwner(open.Id)), CancellationToken.None));
         if (erased.Value is not { MissingAcceptors: var missing })
         {
             return false;

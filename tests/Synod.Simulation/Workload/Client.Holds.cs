@@ -50,7 +50,7 @@ internal sealed partial class Client
                 Metadata.None, default);
             var answer = await CallAsync(
                 $"reserve {reservation.Id} for {timeout.TotalSeconds} s",
-                s => s.SubmitAsync(Topology.Ledger, [reservation], CancellationToken.None));
+                s => s.SubmitAsync(Topology.Ledger, [reservation], batch: null, CancellationToken.None));
             if (answer.Value is [CommandResult.Done])
             {
                 return reservation.Id;

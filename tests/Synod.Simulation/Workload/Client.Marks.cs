@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -83,7 +84,7 @@ internal sealed partial class Client
 
         // These marks copy the secret, unless they come after its erasure.
         var erasing = CallAsync(
-            "erase the sale", s => s.EraseMetadataAsync(Topology.Ledger, new MetadataOwner(Sale), CancellationToken.None));
+            "erase the sale", s => s.RunAsync(new EraseLedgerMetadata(Topology.Ledger, new MetadataOwner(Sale)), CancellationToken.None));
         await Task.WhenAll(Enumerable.Range(4, 4).Select(number => MarkSaleAsync(number, Hurry * (number - 3), server: null)));
         if ((await erasing).Value is { MissingAcceptors: [] } && await ReadVersionsAsync() is { } versions)
         {
@@ -101,7 +102,7 @@ internal sealed partial class Client
     }
 
     private async Task<IReadOnlyList<MetadataVersion>?> ReadVersionsAsync() => (await CallAsync(
-        "read the versions of the sale", s => s.AskAsync(Topology.Ledger, new ReadMetadataVersions(Sale), CancellationToken.None))).Value;
+        "read the versions of the sale", s => s.RunAsync(Topology.Ledger, new ReadMetadataVersions(Sale), CancellationToken.None))).Value;
 
     /// <summary>Submits a command until it is done or refused, a few times; null if it is neither.</summary>
     private async Task<CommandResult?> TryAsync(Command command, string? server = null)
@@ -109,7 +110,8 @@ internal sealed partial class Client
         for (var attempt = 0; attempt < 3; attempt++)
         {
             var answer = await CallAsync(
-                $"{command.GetType().Name} for the sale", s => s.SubmitAsync(Topology.Ledger, [command], CancellationToken.None), server);
+                $"{command.GetType().Name} for the sale",
+                s => s.SubmitAsync(Topology.Ledger, [command], batch: null, CancellationToken.None), server);
             switch (answer.Value?[0])
             {
                 case CommandResult.Done done:

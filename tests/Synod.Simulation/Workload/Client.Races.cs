@@ -121,7 +121,7 @@ internal sealed partial class Client
     {
         for (var i = 0; i < tries; i++)
         {
-            var answer = await CallAsync(what, s => s.SubmitAsync(Topology.Ledger, commands, CancellationToken.None), server);
+            var answer = await CallAsync(what, s => s.SubmitAsync(Topology.Ledger, commands, batch: null, CancellationToken.None), server);
             if (answer.Value?.Any(result => result is CommandResult.Failed) == false)
             {
                 return answer.Value;

@@ -1,3 +1,4 @@
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Histories;
 using Synod.Ledger;
@@ -21,7 +22,7 @@ internal sealed partial class Client
         var call = Begin(group, new Operation.ReadAccount(id));
         var answer = await CallAsync(
             call.Operation.ToString(),
-            s => s.AskAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Strong), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Strong), CancellationToken.None));
         if (answer.IsThere)
         {
             Saw(answer.Value);
@@ -34,7 +35,7 @@ internal sealed partial class Client
         var call = Begin(group, new Operation.ReadAccounts(group.Accounts));
         var answer = await CallAsync(
             call.Operation.ToString(),
-            s => s.AskAsync(Topology.Ledger, new ReadAccounts(group.Accounts), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new ReadAccounts(group.Accounts), CancellationToken.None));
         if (answer is { IsThere: true, Value: { } views })
         {
             foreach (var view in views)
@@ -51,7 +52,7 @@ internal sealed partial class Client
         var call = Begin(group, new Operation.ReadTransaction(id));
         var answer = await CallAsync(
             call.Operation.ToString(),
-            s => s.AskAsync(Topology.Ledger, new FindTransaction(id, ReadConsistency.Strong), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindTransaction(id, ReadConsistency.Strong), CancellationToken.None));
         if (answer.IsThere)
         {
             if (answer.Value is { } seen)
@@ -67,7 +68,7 @@ internal sealed partial class Client
     {
         var answer = await CallAsync(
             $"read account {id} locally",
-            s => s.AskAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Local), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindAccount(id, null, ReadConsistency.Local), CancellationToken.None));
         Saw(answer.Value);
     }
 
@@ -77,7 +78,7 @@ internal sealed partial class Client
         var time = Timestamp.From(_process.Time.GetUtcNow() + TimeSpan.FromSeconds((4 * _random.Fraction()) - 3));
         var answer = await CallAsync(
             $"read account {id} as of {time}",
-            s => s.AskAsync(Topology.Ledger, new FindAccount(id, new AsOf(null, time), ReadConsistency.Strong), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindAccount(id, new AsOf(null, time), ReadConsistency.Strong), CancellationToken.None));
         if (answer.Value is { } account)
         {
             ChainOf(account.Seen).Saw(account, time);
@@ -88,7 +89,7 @@ internal sealed partial class Client
     {
         var answer = await CallAsync(
             $"receipt of {id}",
-            s => s.AskAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None));
+            s => s.RunAsync(Topology.Ledger, new FindReceipt(id), CancellationToken.None));
         if (answer.Value is { } receipt)
         {
             _receipts.HandedOut(id, receipt);
@@ -98,7 +99,7 @@ internal sealed partial class Client
     private async Task ReadStatementProofAsync(AccountId id, string? server = null)
     {
         var answer = await CallAsync(
-            $"proof of the statement of {id}", s => s.AskAsync(Topology.Ledger, new ProveBalance(id, 0), CancellationToken.None), server);
+            $"proof of the statement of {id}", s => s.RunAsync(Topology.Ledger, new ProveBalance(id, 0), CancellationToken.None), server);
         if (answer.Value is { File: { } statement })
         {
             _receipts.HandedOut(id, statement);

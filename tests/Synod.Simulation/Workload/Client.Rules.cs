@@ -168,7 +168,8 @@ internal sealed partial class Client
         while (true)
         {
             var reply = await CallAsync(
-                $"a batch of {items.Count}", s => s.SubmitBatchAsync(Topology.Ledger, items, atomic, preview, CancellationToken.None));
+                $"a batch of {items.Count}",
+                s => s.SubmitAsync(Topology.Ledger, items, new BatchOptions(atomic, preview), CancellationToken.None));
             if (reply.Value is { } results && !results.Any(result => result is CommandResult.Failed))
             {
                 return results;
@@ -180,7 +181,8 @@ internal sealed partial class Client
 
     private async Task CloseAsync(Timestamp before, int tries)
     {
-        while (tries-- > 0 && await CallAsync("close books", s => s.CloseBooksAsync(Topology.Ledger, before, CancellationToken.None))
+        var close = new CloseLedgerBooks(Topology.Ledger, before);
+        while (tries-- > 0 && await CallAsync("close books", s => s.RunAsync(close, CancellationToken.None))
             is { Value: not CommandResult.Done } reply)
         {
             await ThinkAsync(reply.Value is CommandResult.Refused ? Hurry : Leisure);
@@ -188,7 +190,7 @@ internal sealed partial class Client
     }
 
     /// <returns>The answer; null if the books are open.</returns>
-    private async Task<T?> AnswerOfAsync<T>(ILedgerQuestion<T> question)
+    private async Task<T?> AnswerOfAsync<T>(ILedgerQuery<T> question)
     {
         Reply<T?> reply;
         while (!(reply = await CallAsync(question.Kind, AskAsync)).IsThere)
@@ -202,7 +204,7 @@ internal sealed partial class Client
         {
             try
             {
-                return await service.AskAsync(Topology.Ledger, question, CancellationToken.None);
+                return await service.RunAsync(Topology.Ledger, question, CancellationToken.None);
             }
             catch (RefusedException e) when (e.Why.Code == RefusalCode.BooksOpen)
             {

@@ -1,3 +1,4 @@
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Histories;
 using Synod.Ledger;
@@ -65,7 +66,7 @@ internal sealed partial class Client
     {
         var call = Begin(group, new Operation.ReadSums(group.Accounts));
         var question = new SumAccounts(new SumFilter(group.Prefix, SumAccounts.MaxParts));
-        var answer = await CallAsync(call.Operation.ToString(), s => s.AskAsync(Topology.Ledger, question, CancellationToken.None));
+        var answer = await CallAsync(call.Operation.ToString(), s => s.RunAsync(Topology.Ledger, question, CancellationToken.None));
         if (answer.Value is { } sums)
         {
             var totals = group.Accounts.Select(id => TotalsOf(sums.SingleOrDefault(sum => sum.Group == id.Value)));

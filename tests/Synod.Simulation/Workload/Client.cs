@@ -82,7 +82,8 @@ internal sealed partial class Client
         foreach (var before in new Timestamp[] { new('1'), new('4') })
         {
             await ThinkAsync();
-            await CallAsync($"close books before {before}", s => s.CloseBooksAsync(Topology.Ledger, before, CancellationToken.None));
+            await CallAsync(
+                $"close books before {before}", s => s.RunAsync(new CloseLedgerBooks(Topology.Ledger, before), CancellationToken.None));
         }
 
         IsDone = true;
@@ -101,7 +102,7 @@ internal sealed partial class Client
                 : blocks[Math.Max(0, blocks.Count - 1 - _random.Below(4))].Block.Header.Timestamp;
             var answer = await CallAsync(
                 $"read {string.Join(", ", group.Accounts)} before {before}",
-                s => s.AskAsync(Topology.Ledger, new ReadPast(group.Accounts, new Past(before, [])), CancellationToken.None));
+                s => s.RunAsync(Topology.Ledger, new ReadPast(group.Accounts, new Past(before, [])), CancellationToken.None));
             if (answer.Value is { Accounts: var views, Known: var known } && views.All(view => view is not null))
             {
                 past.Told(before, views!, known);
@@ -157,7 +158,7 @@ internal sealed partial class Client
         {
             await ThinkAsync();
             var created = await CallAsync(
-                "create ledger", s => s.CreateLedgerAsync(ledger, CancellationToken.None));
+                "create ledger", s => s.RunAsync(new CreateAndOpenLedger(ledger), CancellationToken.None));
             IsDone = created is { Value.Result: CommandResult.Done };
         }
     });
@@ -339,7 +340,7 @@ internal sealed partial class Client
         var sent = commands is not TransactionBatch && IsInColumns(calls[0]) ? InColumns(commands) : commands;
         var answer = await CallAsync(
             string.Join("; ", calls.Select(c => c.Operation.ToString())),
-            s => s.SubmitAsync(Topology.Ledger, sent, CancellationToken.None),
+            s => s.SubmitAsync(Topology.Ledger, sent, batch: null, CancellationToken.None),
             server);
         for (var i = 0; i < calls.Length; i++)
         {

@@ -258,7 +258,7 @@ internal sealed class AccessMiddleware(
         // An invalid name is reported by the endpoint.
         LedgerName? ledger = LedgerName.TryParse(httpContext.GetRouteValue("ledger") as string, out var name) ? name : null;
         var hasAccess = caller.Permissions.Any(permission => permission.Ledger is null || permission.Ledger == ledger);
-        LeaderHeaders.Add(httpContext.Response, ledgers, hasAccess ? ledger : null);
+        LeaderHeaders.Add(httpContext.Response, ledgers.Facts, hasAccess ? ledger : null);
         if (caller != Caller.Anyone)
         {
             Authorship.Current = httpContext.Features.Get<BufferedRequest>()?.OnBehalfOf ?? author;

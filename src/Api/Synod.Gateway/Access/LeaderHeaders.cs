@@ -8,15 +8,15 @@ internal static class LeaderHeaders
 {
     /// <summary>Adds them for an authenticated caller, if this process is a silo.</summary>
     /// <param name="ledger">The request's ledger, if the caller has access to it.</param>
-    public static void Add(HttpResponse response, ILedgerService ledgers, LedgerName? ledger)
+    public static void Add(HttpResponse response, IServiceFacts facts, LedgerName? ledger)
     {
-        if (ledgers.SiloAlias is not { } silo)
+        if (facts.SiloAlias is not { } silo)
         {
             return;
         }
 
         response.Headers[LeaderHints.SiloHeader] = silo;
-        if (ledger is { } name && ledgers.FindLeaderAlias(name) is { } leader)
+        if (ledger is { } name && facts.FindLeaderAlias(name) is { } leader)
         {
             response.Headers[LeaderHints.LeaderHeader] = leader;
         }

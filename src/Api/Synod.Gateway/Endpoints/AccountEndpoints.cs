@@ -115,7 +115,7 @@ internal static class AccountEndpoints
         var submission = await call.ReadSubmissionAsync(new AccountReader());
         var accounts = submission.Commands;
         ManagerRules.RequireForOpening(call.Caller, name, accounts);
-        var results = accounts.Count == 0 ? [] : await call.SendAsync(new SubmitMany("open-accounts", name, accounts));
+        var results = accounts.Count == 0 ? [] : await call.RunAsync(new SubmitCommands("open-accounts", name, accounts));
         if (submission.Shape != SubmissionShape.One)
         {
             return new BatchAnswer<OpenAccount>(submission, results);
@@ -137,9 +137,9 @@ internal static class AccountEndpoints
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), "accounts");
         var start = call.Query.After(cursors, CursorContent.AccountPageStartOf);
-        var question = new ListAccounts(
+        var read = new ListAccounts(
             filter with { Heights = start?.Heights }, start?.After, call.Query.Limit(), match, call.Query.LimitUsedPercent());
-        var list = await call.AskInTurnAsync(name, question);
+        var list = await call.RunInTurnAsync(name, read);
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Accounts, list.Accounts, next)
@@ -152,8 +152,8 @@ internal static class AccountEndpoints
         var filter = call.Query.Sums(call.Dates);
         var match = call.Query.Match();
         call.Caller.RequireFor([IdPattern.Narrow(filter.Prefix, match) + "*"], Right.Read, name);
-        var question = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter, match);
-        var sums = await (ScanTurns.AreFor(question) ? call.AskInTurnAsync(name, question) : call.AskAsync(name, question));
+        var read = new SumAccounts(await call.LearnCalendarAsync() ? call.Query.Sums(call.Dates) : filter, match);
+        var sums = await (ScanTurns.AreFor(read) ? call.RunInTurnAsync(name, read) : call.RunAsync(name, read));
         if (sums.Count > SumAccounts.MaxSums)
         {
             call.Errors.AddAt(
@@ -178,9 +178,29 @@ internal static class AccountEndpoints
             past = call.Query.Past(name, call.Dates);
         }
 
-        var (views, list) = await call.ReadAccountsAsync(name, ids, past, call.Query.KnownAsGiven);
+        var (views, list) = await ReadAccountsAsync(call, name, ids, past);
         var listed = views.Select(view => new ListedAccount(view.Seen.Shard, view.Account, view.Holds) { Legs = view.Legs });
         return Answers.PrefersCsv(call.Http) ? Answers.Csv(call.Http, CsvTables.Accounts, listed) : Answers.Json(list);
+    }
+
+    /// <summary>Reads accounts as of one moment. All must exist.</summary>
+    private static async Task<(AccountView[] Views, Client.AccountList List)> ReadAccountsAsync(
+        GatewayCall call, LedgerName ledger, IReadOnlyList<AccountId> ids, Past? past)
+    {
+        var knownText = call.Query.KnownAsGiven;
+        var stamp = past is null ? default : await call.ReadStampAsync(ledger);
+        if (knownText is not null)
+        {
+            KnownText.RequireOwn(ledger, stamp, knownText);
+        }
+
+        var read = past is null
+            ? new PastAccounts(await call.RunAsync(ledger, new ReadAccounts(ids)), [])
+            : await call.RunAsync(ledger, new ReadPast(ids, past));
+        AccountView[] views =
+            [.. read.Accounts.Select((view, i) => view ?? throw new ProblemException(NotFoundProblems.Account(ledger, ids[i])))];
+        var known = past is null ? null : KnownText.Write(ledger, stamp, read.Known);
+        return (views, new([.. views.Select(ResponseMapper.Of)]) { EffectiveBefore = past?.Before, Known = known });
     }
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
@@ -188,15 +208,15 @@ internal static class AccountEndpoints
         var name = call.Path.Ledger(ledger);
         var account = call.Path.Account(id);
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var question = new FindAccount(account, call.Query.At(), call.Query.Consistency());
-        if (await call.AskAsync(name, question) is { } view)
+        var read = new FindAccount(account, call.Query.At(), call.Query.Consistency());
+        if (await call.RunAsync(name, read) is { } view)
         {
             // Holds and reservations that other shards decide can change without a new block here, so the ETag does not cover them.
             var known = Answers.IfKnown(call.Http, view.Seen, view.DebitLimits.MinBy(limit => limit.ResetsAt.Microseconds)?.ResetsAt);
             return known is not null && view is { Holds: [], Legs: null } ? known : Answers.Json(ResponseMapper.Of(view));
         }
 
-        return new ProblemAnswer(NotFoundProblems.Account(name, account, isPast: question.AsOf is not null));
+        return new ProblemAnswer(NotFoundProblems.Account(name, account, isPast: read.AsOf is not null));
     }
 
     private static async Task<IResult> ChangeAsync(string ledger, string id, GatewayCall call)
@@ -205,7 +225,7 @@ internal static class AccountEndpoints
         var account = call.Path.Account(id);
         var command = await call.ReadObjectAsync((ref json, errors) => AccountInput.ReadChange(ref json, errors, account));
         var allowed = await ManagerRules.RequireForChangeAsync(call, name, command);
-        var result = await call.SendAsync(new SubmitOne("change-account", name, allowed));
+        var result = await call.SubmitAsync("change-account", name, allowed);
         return result is CommandResult.Refused { Why.Code: RefusalCode.AccountNotFound }
             ? new ProblemAnswer(NotFoundProblems.Account(name, account))
             : Answers.Json(await call.ReadBackAsync(name, account, result));
@@ -225,7 +245,11 @@ internal static class AccountEndpoints
 
         var order = query.Order(ListOrders.OfStatements, dates != default);
         var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), account, order);
-        var page = await call.ReadStatementAsync(name, account, order, dates, query.Place(cursors), query.Limit(), query.Consistency());
+        var place = query.Place(cursors);
+        var read = new ReadStatement(
+            account, place?.Position, query.Limit(), order == ListOrders.OldestFirst, order == ListOrders.NewestDateFirst ? dates : null,
+            query.Consistency(), place?.Height);
+        var page = await call.RunOnAccountAsync<StatementPage>(name, account, read);
         if (!call.Caller.May(Right.Read, name))
         {
             var lines = page.Lines.Select(
@@ -235,7 +259,7 @@ internal static class AccountEndpoints
 
         var next = cursors.After(page);
         return Answers.PrefersCsv(call.Http)
-            ? Answers.Csv(call.Http, CsvTables.Entries(page, await call.ReadCalendarAsync(name)), CsvTables.RowsOf(page), next)
+            ? Answers.Csv(call.Http, CsvTables.Entries(page, await call.RunAsync(new ReadCalendar(name))), CsvTables.RowsOf(page), next)
             : Answers.IfKnown(call.Http, page.Seen)
             ?? Answers.Json(ResponseMapper.Of(page, next));
     }

@@ -86,7 +86,7 @@ internal static class BalanceProofEndpoints
         var request = call.Http.Request;
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var isWitnessed = call.Query.IsWitnessed();
-        var proof = await call.SendAsync(new ProveMonth(name, account, call.Path.Month(month), HttpMethods.IsPut(request.Method)));
+        var proof = await call.RunAsync(new ProveMonth(name, account, call.Path.Month(month), HttpMethods.IsPut(request.Method)));
         if (proof.IsNew)
         {
             call.Http.Response.Headers.Location = $"{request.PathBase}{request.Path}";
@@ -102,7 +102,7 @@ internal static class BalanceProofEndpoints
         var account = call.Path.Account(id);
         var isWitnessed = call.Query.IsWitnessed();
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        return await call.AskAsync(name, new FindOpeningReceipt(account)) is { } receipt
+        return await call.RunAsync(name, new FindOpeningReceipt(account)) is { } receipt
             ? WitnessedAnswer.If(isWitnessed, call, name, receipt)
             : new ProblemAnswer(NotFoundProblems.Account(name, account));
     }
@@ -118,7 +118,7 @@ internal static class BalanceProofEndpoints
         var account = call.Path.Account(id);
         var isWitnessed = call.Query.IsWitnessed();
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var proof = await call.AskAboutAsync<BalanceProof>(name, account, new ProveBalance(account, from));
+        var proof = await call.RunOnAccountAsync<BalanceProof>(name, account, new ProveBalance(account, from));
         return proof.File is { } file
             ? WitnessedAnswer.If(isWitnessed, call, name, file)
             : new ProblemAnswer(Problem.Malformed([new InputError("query.from", proof.Problem!)]));
@@ -130,8 +130,8 @@ internal static class BalanceProofEndpoints
         var account = call.Path.Account(id);
         call.Caller.RequireFor([account.Value], Right.Read, name);
         var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), account, ListOrders.NewestFirst);
-        var question = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
-        var page = await call.AskAboutAsync<StatementPage>(name, account, question);
+        var read = new ListStatedBalances(account, call.Query.Place(cursors)?.Position, call.Query.Limit());
+        var page = await call.RunOnAccountAsync<StatementPage>(name, account, read);
         return Answers.Json(
             new StatedBalancePage(account, page.Account.Asset, [.. ResponseMapper.StatedBalancesOf(page)], cursors.After(page)));
     }

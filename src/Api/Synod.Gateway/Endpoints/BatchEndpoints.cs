@@ -36,19 +36,19 @@ internal static class BatchEndpoints
             call.Caller.Require(Right.Read, name);
         }
 
-        var batch = new SubmitBatch(name, items, isAtomic, isPreview);
-        var results = await call.SendAsync(batch);
+        var batch = new BatchOptions(isAtomic, isPreview);
+        var results = await call.SubmitBatchAsync(name, items, batch);
         if (items is IReadOnlyList<SubmitTransaction> transactions)
         {
             results = call.Caller.WithoutTerms(name, transactions, results);
         }
 
-        if ((isAtomic || isPreview) && ProblemMapper.OfWhole(results) is { } whole)
+        if (batch.IsIndivisible && ProblemMapper.OfWhole(results) is { } whole)
         {
             return new ProblemAnswer(ProblemMapper.ProblemOf(whole)!);
         }
 
-        ItemResultBody[] bodies = [.. results.Select((result, item) => ItemResultBody.From(batch.IdOf(item), result))];
+        ItemResultBody[] bodies = [.. results.Select((result, item) => ItemResultBody.From(BatchItems.IdOf(items, item), result))];
         return Answers.Json(new BatchResultsBody(bodies.Count(body => body.Problem is not null), bodies));
     }
 }

@@ -51,7 +51,7 @@ internal static class BlockEndpoints
 
     /// <summary>The "not found" answer: for the ledger or the shard if it does not exist, else the given problem.</summary>
     public static async Task<IResult> NotFoundAsync(GatewayCall call, LedgerName name, int shard, Problem otherwise) =>
-        new ProblemAnswer(await call.FindLedgerAsync(name) is not { } ledger ? NotFoundProblems.Ledger(name)
+        new ProblemAnswer(await call.RunAsync(new DescribeLedger(name)) is not { } ledger ? NotFoundProblems.Ledger(name)
             : shard >= ledger.Info.Shards ? NotFoundProblems.Shard(name, shard)
             : otherwise);
 
@@ -66,10 +66,10 @@ internal static class BlockEndpoints
             call.Errors.AddAt("query.height", "Give a height of 1 or more, together with 'old'.");
         }
 
-        ILedgerQuestion<string?> question = old is { } size ? new ProveCheckpoint(number, size, height) : new FindCheckpoint(number);
+        ILedgerQuery<string?> read = old is { } size ? new ProveCheckpoint(number, size, height) : new FindCheckpoint(number);
         try
         {
-            return await call.AskAsync(name, question) is { } checkpoint
+            return await call.RunAsync(name, read) is { } checkpoint
                 ? Answers.Text(checkpoint)
                 : new ProblemAnswer(NotFoundProblems.Shard(name, number));
         }
@@ -82,10 +82,10 @@ internal static class BlockEndpoints
     private static async Task<IResult> BlockAsync(string ledger, string shard, string height, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
-        var question = new FindBlock(call.Path.Shard(shard), call.Path.Height(height));
-        if (await call.AskInTurnAsync(name, question) is not { } block)
+        var read = new FindBlock(call.Path.Shard(shard), call.Path.Height(height));
+        if (await call.RunInTurnAsync(name, read) is not { } block)
         {
-            return await NotFoundAsync(call, name, question.Shard, NotFoundProblems.Block(name, question.Shard, question.Height));
+            return await NotFoundAsync(call, name, read.Shard, NotFoundProblems.Block(name, read.Shard, read.Height));
         }
 
         call.Http.Response.Headers.Vary = "Accept";
@@ -108,7 +108,7 @@ internal static class BlockEndpoints
         // The answer is small, but each acceptor's record has the whole block.
         await call.Turn.TakeAsync(name);
         call.ThrowIfRevoked();
-        if (await call.ReadVotesAsync(new ShardKey(name, number), slot) is { } votes)
+        if (await call.RunAsync(new ReadVotes(new ShardKey(name, number), slot)) is { } votes)
         {
             return Answers.Json(BlockVotesBody.From(votes, withReasons: call.Caller.May(Right.Read, null)));
         }

@@ -35,8 +35,8 @@ internal static class ChartEndpoints
     }
 
     private static async Task<IResult> SetAsync(string ledger, GatewayCall call) =>
-        Answers.Json(await call.SetChartAsync(call.Path.Ledger(ledger), await call.ReadObjectAsync(ChartInput.Read)));
+        Answers.Json(ResponseMapper.Of(await call.RunAsync(call.Path.Ledger(ledger), await call.ReadObjectAsync(ChartInput.Read))));
 
     private static async Task<IResult> ReadAsync(string ledger, GatewayCall call) =>
-        Answers.Json(ResponseMapper.Of(await call.AskAsync(call.Path.Ledger(ledger), new ReadChart())));
+        Answers.Json(ResponseMapper.Of(await call.RunAsync(call.Path.Ledger(ledger), new ReadChart())));
 }

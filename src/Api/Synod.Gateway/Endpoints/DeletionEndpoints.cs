@@ -34,21 +34,30 @@ internal static class DeletionEndpoints
         Problems = [ProblemType.LedgerNotFound, .. problems],
     };
 
-    private static Task<IResult> DeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.DeleteLedgerAsync);
+    private static Task<IResult> DeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, name => new DeleteLedger(name));
 
-    private static Task<IResult> UndeleteAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.UndeleteLedgerAsync);
+    private static Task<IResult> UndeleteAsync(string ledger, GatewayCall call) =>
+        AnswerAsync(ledger, call, name => new UndeleteLedger(name));
 
     private static Task<IResult> PurgeAsync(string ledger, GatewayCall call) =>
-        AnswerAsync(ledger, call, name => call.PurgeLedgerAsync(name, call.Query.IsForced()), 202);
+        AnswerAsync(ledger, call, name => new PurgeLedger(name, call.Query.IsForced()), 202);
 
-    private static Task<IResult> FindAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, call.ReadDeletionAsync);
+    private static Task<IResult> FindAsync(string ledger, GatewayCall call) => AnswerAsync(ledger, call, name => new FindDeletion(name));
 
     private static async Task<IResult> AnswerAsync(
-        string ledger, GatewayCall call, Func<LedgerName, Task<DeletionStatus>> run, int status = 200)
+        string ledger, GatewayCall call, Func<LedgerName, LedgerOperation<DeletionStatus>> operationOf, int status = 200)
     {
         // A tenant's own administrator must not destroy its books, or undo their deletion.
         call.Caller.Require(Right.Administer, ledger: null);
+        var operation = operationOf(call.Path.Ledger(ledger));
+
+        // This is a conflict. The runner refuses other writes to the directory as malformed.
+        if (operation.IsWrite && operation.Ledger == LedgerName.Directory)
+        {
+            throw new ProblemException(new(ProblemType.LedgerConflict, $"'{operation.Ledger}' lists the ledgers, and cannot be deleted."));
+        }
+
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
-        return Answers.Json(ResponseMapper.Of(await run(call.Path.Ledger(ledger)), keys), status);
+        return Answers.Json(ResponseMapper.Of(await call.RunAsync(operation), keys), status);
     }
 }

@@ -34,11 +34,11 @@ internal static class ErasureEndpoints
 
     private static async Task<IResult> EraseAsync(GatewayCall call, LedgerName ledger, MetadataOwner owner)
     {
-        var erasure = await call.EraseMetadataAsync(ledger, owner);
+        var erasure = await call.RunAsync(new EraseLedgerMetadata(ledger, owner)) ?? throw new ProblemException(NotFound(ledger, owner));
         IReadOnlyList<KnownFollower> known;
         try
         {
-            known = await call.ListFollowersAsync(ledger, new ListReplicas(OnlyRecent: true));
+            known = await call.RunAsync(new ListReplicas(ledger, OnlyRecent: true));
         }
         catch (UnavailableException e)
         {
@@ -47,6 +47,10 @@ internal static class ErasureEndpoints
         }
 
         string[]? followers = known.Count == 0 ? null : [.. known.Select(follower => follower.Address)];
-        return Answers.Json(erasure with { Followers = followers });
+        return Answers.Json(ResponseMapper.Of(erasure) with { Followers = followers });
     }
+
+    private static Problem NotFound(LedgerName ledger, MetadataOwner owner) => owner.Account is { } account
+        ? NotFoundProblems.Account(ledger, account)
+        : NotFoundProblems.Transaction(ledger, owner.Transaction!.Value);
 }

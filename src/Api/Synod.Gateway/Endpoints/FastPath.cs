@@ -15,7 +15,7 @@ namespace Synod.Gateway;
 /// </summary>
 /// <remarks>
 /// It refuses nothing on its way in. A request that fails any condition takes the general path with its body unread, and is refused there.
-/// Reading, reporting and answering are the general path's code, so both paths answer with the same bytes.
+/// Reading, admitting, reporting and answering are the general path's code, so both paths answer with the same bytes.
 /// </remarks>
 internal sealed class FastPath(
     RequestDelegate next, GatewayParts parts, ILedgerService ledgers, AccessControl access, RequestLimits limits, RequestRates rates,
@@ -24,6 +24,7 @@ internal sealed class FastPath(
     private const string BeforeLedger = "/v1/ledgers/";
     private const string AfterLedger = "/transactions";
 
+    private readonly IServiceFacts _facts = ledgers.Facts;
     private readonly WebPageGuard _pages = new(configuration, parts.Options);
     private readonly int _maxBytes = Math.Min(parts.Options.MaxBodyBytes, BodyLimits.SmallBody);
 
@@ -44,10 +45,13 @@ internal sealed class FastPath(
         // As on the general path, a request over the rate limit is not parsed, and takes no place among those that work.
         var isCounted = body.IsCompleted && body.Buffer.IsSingleSegment && rates.TryCount(httpContext, caller);
         var transaction = isCounted ? Read(body.Buffer.FirstSpan, httpContext) : null;
-        if (transaction is not null && IsUncounted(ledger, transaction) && limits.Working.AttemptAcquire() is { IsAcquired: true } permit)
+        var submit = transaction is null
+            ? null
+            : new SubmitCommands(SubmitCommands.TransactionsKind, ledger, transaction) { IsReadBack = true };
+        if (submit is not null && parts.Runner.NeedsNoMemory(submit) && limits.Working.AttemptAcquire() is { IsAcquired: true } permit)
         {
             request.BodyReader.AdvanceTo(body.Buffer.End);
-            return SubmitAsync(httpContext, new SubmitMany(TransactionEndpoints.Kind, ledger, transaction), caller, author, permit);
+            return SubmitAsync(httpContext, submit, caller, author, permit);
         }
 
         if (isCounted)
@@ -88,11 +92,6 @@ internal sealed class FastPath(
         return errors.Any || dates.NeedsCalendar ? null : reader.End() as TransactionBatch;
     }
 
-    // The first estimate spares nearly all payments the lookup of their ledger.
-    private bool IsUncounted(LedgerName ledger, IReadOnlyList<Command> transaction) =>
-        MemoryCosts.Of(transaction, maySpanShards: true) <= MemoryBudget.Uncounted
-        || MemoryCosts.Of(transaction, ledgers.MaySpanShards(ledger)) <= MemoryBudget.Uncounted;
-
     // Excludes requests with an Expect header: reading the body sends "100 Continue", which a refused request must not get.
     private bool IsSmallSubmission(HttpRequest request, out LedgerName ledger)
     {
@@ -131,10 +130,10 @@ internal sealed class FastPath(
         return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
     }
 
-    private async Task SubmitAsync(HttpContext httpContext, SubmitMany submission, Caller caller, AuthorId author, RateLimitLease permit)
+    private async Task SubmitAsync(HttpContext httpContext, SubmitCommands submit, Caller caller, AuthorId author, RateLimitLease permit)
     {
-        var ledger = submission.Name;
-        var transactions = (TransactionBatch)submission.Commands;
+        var ledger = submit.Ledger;
+        var transactions = (TransactionBatch)submit.Commands;
         httpContext.SetEndpoint(_endpoint);
         ProblemMiddleware.ForbidSniffing(httpContext);
         if (author != AuthorId.None)
@@ -144,17 +143,17 @@ internal sealed class FastPath(
 
         try
         {
-            LeaderHeaders.Add(httpContext.Response, ledgers, ledger);
+            LeaderHeaders.Add(httpContext.Response, _facts, ledger);
             caller.Require(ledger, transactions);
-            limits.Charge(httpContext, caller, submission.Charged);
+            limits.Charge(httpContext, caller, transactions.Count);
             IReadOnlyList<CommandResult> results;
-            using (var report = new RequestReport(submission, requestLog))
+            using (var report = new RequestReport(submit, requestLog))
             {
                 try
                 {
                     // Passing the request's token would cost a registration for no gain: the ledger has its own timeout, and a disconnect
                     // would not stop the transaction.
-                    results = await ledgers.SubmitAsync(ledger, transactions, CancellationToken.None);
+                    results = await parts.Runner.RunReservedAsync(submit, CancellationToken.None);
                     report.Answered(results);
                 }
                 catch (Exception e)

@@ -50,35 +50,41 @@ internal sealed class GatewayCall : LedgerCall
     /// <summary>Creates the call for the current request. Minimal APIs use this to bind a handler's parameter.</summary>
     public static ValueTask<GatewayCall?> BindAsync(HttpContext context) => ValueTask.FromResult<GatewayCall?>(new GatewayCall(context));
 
-    /// <summary>Sends a request to the ledger, unless something is wrong with the input so far.</summary>
-    public override Task<T> SendAsync<T>(IRunnable<T> request)
+    /// <summary>Takes a request to the runner, unless something is wrong with the input so far.</summary>
+    public override Task<T> RunAsync<T>(ServiceRequest<T> request)
     {
         Errors.ThrowIfAny();
-
-        // A read replica refuses even a command that seems to change nothing, since its copy may be stale. It decides on an erasure
-        // itself, since it takes those of a kept copy.
-        if (Options.IsFollower
-            && request is LedgerCommand { Kind: not EraseKind } or AcceptClockCommand or ProveMonth { MayState: true })
+        if (Options.IsFollower && request.IsRefusedByReplica)
         {
             throw Shard.OnlyFollows;
         }
 
-        var bytes = (request as LedgerCommand)?.MemoryIn(_parts.Ledgers) ?? 0;
-        return bytes > MemoryBudget.Uncounted ? ReserveAndSendAsync(request, bytes) : ChargeAndSendAsync(request);
+        return _parts.Runner.MemoryFor(request) is > 0 and var bytes ? ReserveAndSendAsync(request, bytes) : ChargeAndSendAsync(request);
     }
 
-    /// <summary>Reads a ledger's stamp, unless something is wrong with the input so far. The next request then reports that.</summary>
-    public override ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger) =>
-        Errors.Any ? default : _parts.Ledgers.ReadStampAsync(ledger, Http.RequestAborted);
+    /// <summary>
+    /// Reads the stamp that a ledger's cursors carry. It does not count as a request. If something is wrong with the input so far, it reads
+    /// nothing, and the next request reports that.
+    /// </summary>
+    public ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger) =>
+        Errors.Any ? default : _parts.Ledgers.RunAsync(new ReadStamp(ledger), Http.RequestAborted);
 
-    /// <summary>Asks for something that may be large, in the request's <see cref="Turn"/>.</summary>
-    public override async Task<T> AskInTurnAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
+    /// <summary>A ledger as the list has it; null if there is none. That needs none of its shards.</summary>
+    public async Task<LedgerInfo?> FindListedAsync(LedgerName ledger) =>
+        (await RunAsync(new SearchLedgers(new ListLedgers(1, Among: [ledger])))).SingleOrDefault();
+
+    /// <summary>Runs a query whose result may be large, in the request's <see cref="Turn"/>.</summary>
+    public async Task<T> RunInTurnAsync<T>(LedgerName ledger, ILedgerQuery<T> query)
     {
         Errors.ThrowIfAny();
-        await Turn.TakeAsync(ledger, ScanTurns.AreFor(question) ? Caller.IdIn(Http) : null);
+        await Turn.TakeAsync(ledger, ScanTurns.AreFor(query) ? Caller.IdIn(Http) : null);
         ThrowIfRevoked();
-        return await AskAsync(ledger, question);
+        return await RunAsync(ledger, query);
     }
+
+    /// <summary>Runs a query for a page or a proof of an account, which must exist.</summary>
+    public async Task<T> RunOnAccountAsync<T>(LedgerName ledger, AccountId id, ILedgerQuery<T?> query)
+        where T : class => await RunInTurnAsync(ledger, query) ?? throw new ProblemException(NotFoundProblems.Account(ledger, id));
 
     /// <summary>Checks the caller's key again, after a wait that the caller can prolong.</summary>
     /// <exception cref="ProblemException">The key no longer counts.</exception>
@@ -90,15 +96,15 @@ internal sealed class GatewayCall : LedgerCall
         }
     }
 
-    /// <summary>Asks a ledger a question that may wait for a long time, unless something is wrong with the input so far.</summary>
+    /// <summary>Runs a query that may wait for a long time, unless something is wrong with the input so far.</summary>
     /// <exception cref="UnavailableException">The host began to stop before there was an answer.</exception>
-    public async Task<T> AskUntilStopAsync<T>(LedgerName ledger, ILedgerQuestion<T> question)
+    public async Task<T> RunUntilStopAsync<T>(LedgerName ledger, ILedgerQuery<T> query)
     {
         Errors.ThrowIfAny();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Http.RequestAborted, _parts.Stopping);
         try
         {
-            return await _parts.SendAsync(new Ask<T>(ledger, question), end.Token);
+            return await _parts.SendAsync(new RunQuery<T>(ledger, query), end.Token);
         }
         catch (OperationCanceledException) when (_parts.Stopping.IsCancellationRequested)
         {
@@ -156,7 +162,7 @@ internal sealed class GatewayCall : LedgerCall
             return false;
         }
 
-        Dates.Know(await ReadCalendarAsync(Path.Named));
+        Dates.Know(await RunAsync(new ReadCalendar(Path.Named)));
         return true;
     }
 
@@ -180,21 +186,21 @@ internal sealed class GatewayCall : LedgerCall
         }
     }
 
-    private async Task<T> ReserveAndSendAsync<T>(IRunnable<T> request, long bytes)
+    private async Task<T> ReserveAndSendAsync<T>(ServiceRequest<T> request, long bytes)
     {
         await Memory.ReserveAsync(bytes);
         ThrowIfRevoked();
         return await ChargeAndSendAsync(request);
     }
 
-    private Task<T> ChargeAndSendAsync<T>(IRunnable<T> request)
+    private Task<T> ChargeAndSendAsync<T>(ServiceRequest<T> request)
     {
-        _parts.Limits.Charge(Http, Caller, (request as LedgerCommand)?.Charged ?? 0);
+        _parts.Limits.Charge(Http, Caller, (request as SubmitCommands)?.Commands.Count ?? 0);
         var chart = ServiceCharts.BeforeAsync(request, _parts.Declared, _parts.Ledgers, Http.RequestAborted);
         return chart.IsCompletedSuccessfully ? _parts.SendAsync(request, Http.RequestAborted) : SendAfterAsync(chart, request);
     }
 
-    private async Task<T> SendAfterAsync<T>(Task chart, IRunnable<T> request)
+    private async Task<T> SendAfterAsync<T>(Task chart, ServiceRequest<T> request)
     {
         await chart;
         return await _parts.SendAsync(request, Http.RequestAborted);

@@ -50,7 +50,7 @@ internal static class GrantEndpoints
 
         var cursors = call.Query.CursorsOf(name, await call.ReadStampAsync(name), "grants");
         var after = call.Query.After(cursors, CursorContent.GrantPlaceOf);
-        var list = await call.AskInTurnAsync(name, new ListGrants(filter, after, call.Query.Limit()));
+        var list = await call.RunInTurnAsync(name, new ListGrants(filter, after, call.Query.Limit()));
         var next = list.Next is { } last ? cursors.Write(last) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Grants, list.Grants, next)

@@ -13,8 +13,8 @@ internal static class HeadEndpoints
     /// <param name="parts">The parts of the one host that the route serves, whose callers then share their reads; null for none.</param>
     public static void Map(IEndpointRouteBuilder routes, GatewayParts? parts)
     {
-        var recent = ReaderOf(new("read-heads", null, (ledgers, token) => ledgers.ReadRecentHeadsAsync(token)), parts);
-        var all = ReaderOf(new("read-heads", null, (ledgers, token) => ledgers.ReadHeadsAsync(token)), parts);
+        var recent = ReaderOf(new ReadRecentHeads(), parts);
+        var all = ReaderOf(new ReadAllHeads(), parts);
         routes.MapGet("/v1/heads", (GatewayCall call) => ReadAsync(recent, all, call)).Produces<HeadList>().Document(new()
         {
             Id = "ListHeads",
@@ -33,11 +33,11 @@ internal static class HeadEndpoints
         });
     }
 
-    private static HeadReader ReaderOf(PlainRead<ShardHeads> read, GatewayParts? parts)
+    private static HeadReader ReaderOf(HeadOperation read, GatewayParts? parts)
     {
         if (parts is null)
         {
-            return call => call.SendAsync(read);
+            return call => call.RunAsync(read);
         }
 
         var cached = new CachedCall<ShardHeads>(() => parts.SendAsync(read, CancellationToken.None), parts.Time);
@@ -59,16 +59,16 @@ internal static class HeadEndpoints
         var heads = await recent(call);
         if (ledger is { } name)
         {
-            heads = await call.AddStoredHeadAsync(heads, name);
+            heads = await call.RunAsync(new AddStoredHead(heads, name));
             heads = heads with { Led = [.. heads.Led.Where(head => head.Key.Ledger == name)] };
         }
         else if ((since ?? changedSince) is { } time)
         {
-            heads = await (since is null ? call.AddChangedHeadsAsync(heads, time) : call.AddNewHeadsAsync(heads, time));
+            heads = await call.RunAsync<ShardHeads>(since is null ? new AddChangedHeads(heads, time) : new AddNewHeads(heads, time));
         }
         else if (!heads.Covers(null))
         {
-            heads = await (limit > ReadStatement.MaxLimit ? whole(call) : call.ReadHeadPageAsync(after, limit + 1));
+            heads = await (limit > ReadStatement.MaxLimit ? whole(call) : call.RunAsync(new ReadHeadPage(after, limit + 1)));
         }
 
         var (page, next) = heads.Page(after, limit);

@@ -55,15 +55,15 @@ internal static class HealthEndpoints
     public static IResult Live() => Answers.Json(new HealthBody("live"));
 
     private static async Task<IResult> ReadyAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
-        Answer(await ledgers.CheckAsync(http.RequestAborted), ledgers, access, http);
+        Answer(await ledgers.Health.CheckAsync(http.RequestAborted), ledgers.Health, access, http);
 
     private static async Task<IResult> VotingAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
-        Answer(await ledgers.CheckVotingAsync(http.RequestAborted), ledgers, access, http);
+        Answer(await ledgers.Health.CheckVotingAsync(http.RequestAborted), ledgers.Health, access, http);
 
     private static async Task<IResult> WholeAsync(ILedgerService ledgers, AccessControl access, HttpContext http) =>
-        Answer(await ledgers.CheckWholeAsync(http.RequestAborted), ledgers, access, http);
+        Answer(await ledgers.Health.CheckWholeAsync(http.RequestAborted), ledgers.Health, access, http);
 
-    private static IResult Answer(UnavailableException? unavailable, ILedgerService ledgers, AccessControl access, HttpContext http)
+    private static IResult Answer(UnavailableException? unavailable, IServiceHealth health, AccessControl access, HttpContext http)
     {
         // Reasons and warnings may name ledgers and files, and this endpoint is open to all.
         var mayKnowWhy = IsAdmittedWithoutKey(http, access) || http.Features.Get<Caller>()?.May(Right.Read, null) == true;
@@ -80,8 +80,8 @@ internal static class HealthEndpoints
 
         var body = new HealthBody("ready")
         {
-            SecondsAhead = (long)ledgers.AheadOfClock.TotalSeconds is not 0 and var seconds ? seconds : null,
-            Warnings = mayKnowWhy && ledgers.Warnings is { Count: > 0 } warnings ? warnings : null,
+            SecondsAhead = (long)health.AheadOfClock.TotalSeconds is not 0 and var seconds ? seconds : null,
+            Warnings = mayKnowWhy && health.Warnings is { Count: > 0 } warnings ? warnings : null,
         };
         return Answers.Json(body);
     }
@@ -121,14 +121,14 @@ internal static class StatusEndpoints
         });
 
     private static async Task<IResult> RaiseFormatAsync(GatewayCall call) =>
-        Answers.Json(new RaisedFormat(await call.SendAsync(new RaiseFormatCommand())));
+        Answers.Json(new RaisedFormat(await call.RunAsync(RaiseFormat.ToNewest)));
 
     private static async Task<IResult> ReadAsync(ILedgerService ledgers, AccessControl access, TimeProvider time, HttpContext http)
     {
         // Concurrently, since each may block on a storage that hangs.
-        var here = ledgers.CheckAsync(http.RequestAborted).AsTask();
+        var here = ledgers.Health.CheckAsync(http.RequestAborted).AsTask();
         var noted = http.RequestServices.GetService<LastBackup>()?.ReadAsync(time, http.RequestAborted);
-        var status = await ledgers.StatusAsync(http.RequestAborted);
+        var status = await ledgers.Health.StatusAsync(http.RequestAborted);
         var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Trouble;
         var (backup, unread) = noted is null ? default : await noted;
         var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
@@ -137,8 +137,8 @@ internal static class StatusEndpoints
         return Answers.Json(ResponseMapper.Of(status, await here, [.. warnings.OfType<string>()]) with
         {
             LastBackup = backup,
-            Followers = ledgers.Followers is { Count: > 0 } followers ? [.. followers.Select(ResponseMapper.Of)] : null,
-            Following = ledgers.IsFollowing,
+            Followers = ledgers.Health.Followers is { Count: > 0 } followers ? [.. followers.Select(ResponseMapper.Of)] : null,
+            Following = ledgers.Health.IsFollowing,
         });
     }
 }

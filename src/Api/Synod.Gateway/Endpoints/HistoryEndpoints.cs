@@ -26,13 +26,13 @@ internal static class HistoryEndpoints
         var account = call.Path.Account(id);
         var query = call.Query;
         call.Caller.RequireFor([account.Value], Right.Read, name);
-        var calendar = await call.ReadCalendarAsync(name);
+        var calendar = await call.RunAsync(new ReadCalendar(name));
         call.Dates.Know(calendar);
         var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), $"history {account}");
         var place = query.After(cursors, CursorContent.StatementPositionOf);
-        var question = new ReadBalanceHistory(
+        var read = new ReadBalanceHistory(
             account, query.IsByMonth(), query.EffectiveDates(call.Dates), query.Limit(), calendar.TimeZone, place?.Position, place?.Height);
-        var history = await call.AskAboutAsync<BalanceHistory>(name, account, question);
+        var history = await call.RunOnAccountAsync<BalanceHistory>(name, account, read);
         var next = history.Next is { } before ? cursors.Write(before, history.Height) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.History(history.Account), history.Steps, next)

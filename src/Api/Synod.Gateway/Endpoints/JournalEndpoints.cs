@@ -26,16 +26,16 @@ internal static class JournalEndpoints
         var name = call.Path.Ledger(ledger);
         var query = call.Query;
         var cursors = query.CursorsOf(name, await call.ReadStampAsync(name), "journal");
-        var question = new ReadJournal(query.EffectiveDates(call.Dates), After: null, query.Limit());
+        var read = new ReadJournal(query.EffectiveDates(call.Dates), After: null, query.Limit());
         if (query.After(cursors, CursorContent.ChainPageStartOf) is { } start)
         {
-            question = question with { After = start.After, Heights = start.Heights };
+            read = read with { After = start.After, Heights = start.Heights };
         }
 
         // So far the dates were only validated. They are parsed again with the ledger's calendar, which says when a day begins.
-        var calendar = await call.ReadCalendarAsync(name);
+        var calendar = await call.RunAsync(new ReadCalendar(name));
         call.Dates.Know(calendar);
-        var page = await call.AskInTurnAsync(name, question with { Dates = query.EffectiveDates(call.Dates) });
+        var page = await call.RunInTurnAsync(name, read with { Dates = query.EffectiveDates(call.Dates) });
         var next = page.Next is { } last ? cursors.Write(last, page.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(call.Http, CsvTables.Journal(calendar), JournalRow.Of(page), next)

@@ -154,8 +154,8 @@ internal static class LedgerEndpoints
         }
 
         var creation = joining is null
-            ? await call.SendAsync(new CreateLedgerCommand(ledgerToCreate))
-            : await call.JoinAsync(name, joining);
+            ? await call.RunAsync(new CreateAndOpenLedger(ledgerToCreate))
+            : await call.RunAsync(new JoinConsortium(name, joining));
         return ProblemMapper.ProblemOf(creation.Result) is { } problem
             ? new ProblemAnswer(problem)
             : Answers.Written(call.Http, creation.Result, ResponseMapper.Of(creation.Ledger!), $"/v1/ledgers/{name}");
@@ -169,56 +169,73 @@ internal static class LedgerEndpoints
     {
         var query = call.Query.Ledgers() with { Among = call.Caller.ReadableLedgers() };
         call.Errors.ThrowIfAny();
-        var (ledgers, next) = await call.ReadLedgerPageAsync(query);
+
+        // One more than the page, to learn whether another page follows.
+        var found = await call.RunAsync(new SearchLedgers(query with { Limit = query.Limit + 1 }));
+        var ledgers = found.Take(query.Limit).ToArray();
+        var next = found.Count > query.Limit ? ledgers[^1].Name.Value : null;
         return Answers.PrefersCsv(call.Http)
-            ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers, next?.Value)
-            : Answers.Json(new LedgerList([.. ledgers.Select(ResponseMapper.Of)]) { Next = next?.Value });
+            ? Answers.Csv(call.Http, CsvTables.Ledgers, ledgers, next)
+            : Answers.Json(new LedgerList([.. ledgers.Select(ResponseMapper.Of)]) { Next = next });
     }
 
     private static async Task<IResult> AcceptClockAsync(GatewayCall call) =>
-        Answers.Json(new AcceptedClock((long)(await call.SendAsync(new AcceptClockCommand())).TotalSeconds));
+        Answers.Json(new AcceptedClock((long)(await call.RunAsync(new AcceptClockJump())).TotalSeconds));
 
     private static async Task<IResult> CloseAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
         var before = await call.ReadObjectAsync((ref json, errors) => LedgerInput.ReadClosing(ref json, errors, call.Dates));
-        return Answers.Json(await call.CloseBooksAsync(name, before));
+        ProblemMapper.Done(await call.RunAsync(new CloseLedgerBooks(name, before)));
+        try
+        {
+            return await DescribeAsync(call, name);
+        }
+        catch (UnavailableException e)
+        {
+            throw new OutcomeUnknownException("The books were closed, and cannot be read now: repeat the request to see them.", e);
+        }
     }
 
-    private static async Task<IResult> FindAsync(string ledger, GatewayCall call) =>
-        Answers.Json(await call.ReadLedgerAsync(call.Path.Ledger(ledger)));
+    private static Task<IResult> FindAsync(string ledger, GatewayCall call) => DescribeAsync(call, call.Path.Ledger(ledger));
+
+    private static async Task<IResult> DescribeAsync(GatewayCall call, LedgerName name)
+    {
+        var view = await call.RunAsync(new DescribeLedger(name)) ?? throw new ProblemException(NotFoundProblems.Ledger(name));
+        return Answers.Json(ResponseMapper.Of(view));
+    }
 
     private static Task<IResult> MembersAsync(string ledger, GatewayCall call) =>
-        AskMemberAsync(call, call.Path.Ledger(ledger), new ListMembers());
+        RunOnMemberAsync(call, call.Path.Ledger(ledger), new ListMembers());
 
     private static async Task<IResult> ChangeMembersAsync(string ledger, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
         var change = await call.ReadObjectAsync((ref json, errors) => LedgerInput.ReadNextMembers(ref json, errors, name));
-        return await AskMemberAsync(call, name, change);
+        return await RunOnMemberAsync(call, name, change);
     }
 
     private static Task<IResult> CancelChangeAsync(string ledger, GatewayCall call) =>
-        AskMemberAsync(call, call.Path.Ledger(ledger), new ChangeMembers(null));
+        RunOnMemberAsync(call, call.Path.Ledger(ledger), new ChangeMembers(null));
 
-    private static async Task<IResult> AskMemberAsync(GatewayCall call, LedgerName name, ILedgerQuestion<ConsortiumView?> question) =>
-        await call.AskAsync(name, question) is { } view
+    private static async Task<IResult> RunOnMemberAsync(GatewayCall call, LedgerName name, ILedgerQuery<ConsortiumView?> query) =>
+        await call.RunAsync(name, query) is { } view
             ? Answers.Json(ResponseMapper.Of(view))
             : new ProblemAnswer(new Problem(
                 ProblemType.LedgerConflict, "This ledger does not belong to a consortium, so it has no members."));
 
     private static async Task<IResult> KeysAsync(string ledger, GatewayCall call)
     {
-        var keys = await call.AskAsync(call.Path.Ledger(ledger), new ListVerifierKeys());
+        var keys = await call.RunAsync(call.Path.Ledger(ledger), new ListVerifierKeys());
         return Answers.Text(string.Concat(keys.Select(key => key + "\n")));
     }
 
     private static async Task<IResult> KeyChangesAsync(string ledger, GatewayCall call) =>
-        Answers.Text(string.Concat(await call.AskAsync(call.Path.Ledger(ledger), new ListKeyChanges())));
+        Answers.Text(string.Concat(await call.RunAsync(call.Path.Ledger(ledger), new ListKeyChanges())));
 
     private static async Task<IResult> KeyHistoryAsync(string ledger, GatewayCall call) =>
-        Answers.Text(await call.AskAsync(call.Path.Ledger(ledger), new ReadKeyHistory()));
+        Answers.Text(await call.RunAsync(call.Path.Ledger(ledger), new ReadKeyHistory()));
 
     private static async Task<IResult> LogKeysAsync(string ledger, GatewayCall call) =>
-        Answers.Text(await call.AskAsync(call.Path.Ledger(ledger), new ListLogKeys()));
+        Answers.Text(await call.RunAsync(call.Path.Ledger(ledger), new ListLogKeys()));
 }

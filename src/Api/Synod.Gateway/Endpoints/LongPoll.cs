@@ -12,18 +12,18 @@ internal sealed class LongPoll(GatewayCall call, LedgerName ledger, TimeSpan wai
 
     /// <summary>Reads the current data, without waiting for new data.</summary>
     /// <exception cref="UnavailableException">The host began to stop before there was an answer.</exception>
-    public async Task<T> ReadAsync<T>(ILedgerQuestion<T> question)
+    public async Task<T> ReadAsync<T>(ILedgerQuery<T> query)
     {
         call.Errors.ThrowIfAny();
         await call.Turn.TakeAsync(ledger);
-        return await call.AskUntilStopAsync(ledger, question);
+        return await call.RunUntilStopAsync(ledger, query);
     }
 
     /// <summary>Waits until it is worth reading again; false, at once, if the time is over.</summary>
-    /// <param name="question">Creates the waiting question from the remaining time.</param>
+    /// <param name="query">Creates the waiting query from the remaining time.</param>
     /// <param name="answered">Gets its answer.</param>
     /// <exception cref="UnavailableException">The host began to stop meanwhile.</exception>
-    public async Task<bool> WaitAsync<T>(Func<TimeSpan, ILedgerQuestion<T>> question, Action<T>? answered = null)
+    public async Task<bool> WaitAsync<T>(Func<TimeSpan, ILedgerQuery<T>> query, Action<T>? answered = null)
     {
         var left = _firstWait is { } start ? wait - call.Time.GetElapsedTime(start) : wait;
         _firstWait ??= call.Time.GetTimestamp();
@@ -35,7 +35,7 @@ internal sealed class LongPoll(GatewayCall call, LedgerName ledger, TimeSpan wai
         }
 
         call.Turn.End();
-        var answer = await call.AskUntilStopAsync(ledger, question(left));
+        var answer = await call.RunUntilStopAsync(ledger, query(left));
         answered?.Invoke(answer);
         return true;
     }

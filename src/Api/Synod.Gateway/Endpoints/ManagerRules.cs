@@ -21,7 +21,7 @@ internal static class ManagerRules
             return change;
         }
 
-        var account = (await call.AskAboutAsync(ledger, change.Id, new FindAccount(change.Id, null, ReadConsistency.Strong))).Account;
+        var account = (await call.RunOnAccountAsync(ledger, change.Id, new FindAccount(change.Id, null, ReadConsistency.Strong))).Account;
         if (IsAbove(change.Overdraft!.Value, account.Overdraft))
         {
             throw Refusal(call.Caller, ledger, $"The change would raise the overdraft of account '{change.Id}'.");

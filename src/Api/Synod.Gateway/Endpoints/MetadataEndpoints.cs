@@ -41,7 +41,7 @@ internal static class MetadataEndpoints
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadMark(ref json, errors, transaction));
-        var result = await call.SendAsync(new SubmitOne("change-metadata", name, command));
+        var result = await call.SubmitAsync("change-metadata", name, command);
         return Answers.Json(ResponseMapper.Of(await call.ReadBackAsync(name, transaction, result)));
     }
 
@@ -50,6 +50,8 @@ internal static class MetadataEndpoints
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
-        return Answers.Json(await call.ReadMetadataHistoryAsync(name, transaction, keys));
+        var versions = await call.RunInTurnAsync(name, new ReadMetadataVersions(transaction))
+            ?? throw new ProblemException(NotFoundProblems.Transaction(name, transaction));
+        return Answers.Json(ResponseMapper.Of(versions, keys));
     }
 }

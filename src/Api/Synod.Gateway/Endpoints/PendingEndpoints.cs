@@ -75,7 +75,7 @@ internal static class PendingEndpoints
         // Posting all that remains moves the same money with or without an id.
         var hasIgnoredKey = command is not PostPending { Amounts: null, Total: null } && HeaderInput.HasKeyOtherThan(call.Http, capture);
         var ambiguity = hasIgnoredKey ? DescribeIgnoredKey(transaction) : call.Errors.TakeAmbiguity();
-        var result = await call.SendAsync(new SubmitOne("post-pending", name, command) { Ambiguity = ambiguity });
+        var result = await call.SubmitAsync("post-pending", name, command, ambiguity);
         return await TransactionEndpoints.AnswerAsync(call, name, capture ?? transaction, result);
     }
 
@@ -88,7 +88,7 @@ internal static class PendingEndpoints
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
         var command = await call.ReadObjectAsync((ref json, errors) => ObjectInput.ReadVoid(ref json, errors, transaction));
-        var result = await call.SendAsync(new SubmitOne("void-pending", name, command));
+        var result = await call.SubmitAsync("void-pending", name, command);
         return await TransactionEndpoints.AnswerAsync(call, name, transaction, result);
     }
 
@@ -104,7 +104,7 @@ internal static class PendingEndpoints
             call.Caller.Require(Right.PastOverdraft, name);
         }
 
-        var result = await call.SendAsync(new SubmitOne("reverse", name, command) { Ambiguity = call.Errors.TakeAmbiguity() });
+        var result = await call.SubmitAsync("reverse", name, command, call.Errors.TakeAmbiguity());
         return await TransactionEndpoints.AnswerAsync(call, name, command.Id, result);
     }
 }

@@ -102,7 +102,8 @@ public static class ReplicaEndpoints
     {
         if (call.Caller.May(Right.Follow, ledger))
         {
-            var isNoted = await call.NoteFollowerAsync(ledger, new NoteFollower(address), readsAll: call.Caller.May(Right.Follow, null));
+            var readsAll = call.Caller.May(Right.Follow, null);
+            var isNoted = await call.RunAsync(new RegisterReplica(ledger, new NoteFollower(address), readsAll));
             if (isNoted && !call.Options.IsFollower)
             {
                 // Escaped, since a header is ASCII and a host name need not be.
@@ -119,7 +120,7 @@ public static class ReplicaEndpoints
     {
         try
         {
-            return Answers.Text(string.Concat(await ledgers.AskAsync(LedgerName.Directory, new ListKeyChanges(), http.RequestAborted)));
+            return Answers.Text(string.Concat(await ledgers.RunAsync(LedgerName.Directory, new ListKeyChanges(), http.RequestAborted)));
         }
         catch (UnavailableException)
         {
@@ -127,7 +128,7 @@ public static class ReplicaEndpoints
         }
     }
 
-    private static IResult ShowRole(ILedgerService ledgers) => ledgers.Role is { } role
+    private static IResult ShowRole(ILedgerService ledgers) => ledgers.Health.Role is { } role
         ? Answers.Json(new RoleBody(role.IsFollower ? "follower" : "service", role.Origin, role.Key, role.NewestBlock))
         : Unready;
 
@@ -135,19 +136,19 @@ public static class ReplicaEndpoints
     {
         try
         {
-            var keys = TrustedKeys.Parse(await ledgers.AskAsync(LedgerName.Directory, new ReadKeyHistory(), http.RequestAborted));
+            var keys = TrustedKeys.Parse(await ledgers.RunAsync(LedgerName.Directory, new ReadKeyHistory(), http.RequestAborted));
             if (!LedgerName.TryParse(ledger, out var name) || !KeyProof.Holds(http.Request.Query["proof"], keys, name, time.GetUtcNow()))
             {
                 return new ProblemAnswer(new Problem(ProblemType.Forbidden, "This needs a proof of the signing key, at most an hour old."));
             }
 
             var checkpoints = new List<string>();
-            while (await ledgers.AskAsync(name, new FindCheckpoint(checkpoints.Count), http.RequestAborted) is { } checkpoint)
+            while (await ledgers.RunAsync(name, new FindCheckpoint(checkpoints.Count), http.RequestAborted) is { } checkpoint)
             {
                 checkpoints.Add(KeyProof.Separator + checkpoint);
             }
 
-            var changes = await ledgers.AskAsync(name, new ListKeyChanges(), http.RequestAborted);
+            var changes = await ledgers.RunAsync(name, new ListKeyChanges(), http.RequestAborted);
             return Answers.Text(string.Concat(changes.Concat(checkpoints)));
         }
         catch (UnavailableException)

@@ -48,7 +48,7 @@ internal static class TileEndpoints
         var name = call.Path.Ledger(ledger);
         var number = call.Path.Shard(shard);
         call.Http.Response.Headers.CacheControl = "no-cache";
-        return await call.AskAsync(name, new FindCheckpoint(number, call.Path.Timeline(timeline))) is { } checkpoint
+        return await call.RunAsync(name, new FindCheckpoint(number, call.Path.Timeline(timeline))) is { } checkpoint
             ? Answers.Text(checkpoint)
             : new ProblemAnswer(NotFoundProblems.Shard(name, number));
     }
@@ -58,10 +58,10 @@ internal static class TileEndpoints
         var name = call.Path.Ledger(ledger);
         var number = call.Path.Shard(shard);
         var path = call.Path.Tile(tile);
-        ILedgerQuestion<ReadOnlyMemory<byte>?> question = path.Level is { } level
+        ILedgerQuery<ReadOnlyMemory<byte>?> read = path.Level is { } level
             ? new FindTile(number, level, path.Number, path.Width, call.Path.Timeline(timeline))
             : new FindEntryBundle(number, path.Number, path.Width, call.Path.Timeline(timeline));
-        switch (await call.AskInTurnAsync(name, question))
+        switch (await call.RunInTurnAsync(name, read))
         {
             case null:
                 return await BlockEndpoints.NotFoundAsync(

@@ -14,9 +14,6 @@ internal static class TransactionEndpoints
     /// <summary>The route at which transactions are submitted and listed.</summary>
     public const string Route = "/v1/ledgers/{ledger}/transactions";
 
-    /// <summary>The <see cref="GatewayRequest.Kind"/> of a submission.</summary>
-    public const string Kind = "submit-transactions";
-
     public static void Map(IEndpointRouteBuilder routes)
     {
         routes.MapPost(Route, SubmitAsync)
@@ -129,8 +126,11 @@ internal static class TransactionEndpoints
 
         var transactions = submission.Commands;
         call.Caller.Require(name, transactions);
-        var request = new SubmitMany(Kind, name, transactions) { ShowsStatus = submission.Shape == SubmissionShape.One };
-        var results = transactions.Count == 0 ? [] : await call.SendAsync(request);
+        var request = new SubmitCommands(SubmitCommands.TransactionsKind, name, transactions)
+        {
+            IsReadBack = submission.Shape == SubmissionShape.One,
+        };
+        var results = transactions.Count == 0 ? [] : await call.RunAsync(request);
         results = call.Caller.WithoutTerms(name, transactions, results);
         if (submission.Shape == SubmissionShape.One)
         {
@@ -185,12 +185,12 @@ internal static class TransactionEndpoints
 
         var start = query.After(cursors, CursorContent.ChainPageStartOf);
         filter = filter with { Heights = start?.Heights };
-        var list = await call.AskInTurnAsync(
+        var list = await call.RunInTurnAsync(
             name, new ListTransactions(filter, start?.After, query.Limit(), query.PartOf(), query.PostedAmounts()));
         var next = list.Next is { } last ? cursors.Write(last, list.Heights) : null;
         return Answers.PrefersCsv(call.Http)
             ? Answers.Csv(
-                call.Http, CsvTables.Transactions(await call.ReadCalendarAsync(name)), CsvTables.RowsOf(list.Transactions), next)
+                call.Http, CsvTables.Transactions(await call.RunAsync(new ReadCalendar(name))), CsvTables.RowsOf(list.Transactions), next)
             : Answers.Json(new TransactionPage([.. list.Transactions.Select(ResponseMapper.Of)], next));
     }
 
@@ -198,7 +198,7 @@ internal static class TransactionEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
-        if (await call.AskAsync(name, new FindTransaction(transaction, call.Query.Consistency())) is { } view)
+        if (await call.RunAsync(name, new FindTransaction(transaction, call.Query.Consistency())) is { } view)
         {
             return Answers.IfKnown(call.Http, view.Seen) ?? Answers.Json(ResponseMapper.Of(view));
         }
@@ -210,13 +210,13 @@ internal static class TransactionEndpoints
     {
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
-        if (await call.AskAsync(name, new FindTransaction(transaction)) is not { } view)
+        if (await call.RunAsync(name, new FindTransaction(transaction)) is not { } view)
         {
             return new ProblemAnswer(NotFoundProblems.Transaction(name, transaction));
         }
 
         var place = view.CreatedIn;
-        var bytes = await call.AskInTurnAsync(name, new FindBlock(place.Shard, place.Height))
+        var bytes = await call.RunInTurnAsync(name, new FindBlock(place.Shard, place.Height))
             ?? throw new UnavailableException(UnavailableReason.Starting, "The shard has moved, and is catching up. Try again.");
         var block = BlockCodec.Decode(bytes);
         var keys = call.Http.RequestServices.GetRequiredService<AccessControl>().Keys;
@@ -228,7 +228,9 @@ internal static class TransactionEndpoints
         var name = call.Path.Ledger(ledger);
         var transaction = call.Path.Transaction(id);
         var isWitnessed = call.Query.IsWitnessed();
-        return WitnessedAnswer.If(isWitnessed, call, name, await call.ReadReceiptAsync(name, transaction, call.Query.ReceiptOf()));
+        var receipt = await call.RunAsync(name, new FindReceipt(transaction, call.Query.ReceiptOf()))
+            ?? throw new ProblemException(NotFoundProblems.Transaction(name, transaction));
+        return WitnessedAnswer.If(isWitnessed, call, name, receipt);
     }
 
     private static void CheckNoKey(GatewayCall call, TransactionId? key)

@@ -116,22 +116,31 @@ internal static class WebhookEndpoints
         });
     }
 
-    private static async Task<IResult> ListAsync(string ledger, GatewayCall call) =>
-        Answers.Json(new WebhookList(await call.ListWebhooksAsync(call.Path.Ledger(ledger))));
+    private static async Task<IResult> ListAsync(string ledger, GatewayCall call)
+    {
+        var name = call.Path.Ledger(ledger);
+        var stamp = await call.ReadStampAsync(name);
+        var states = await call.RunAsync(new ListWebhooks(name));
+        return Answers.Json(new WebhookList([.. states.Select(state => ResponseMapper.Of(state, name, stamp))]));
+    }
 
     private static async Task<IResult> FindAsync(string ledger, string id, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
         var webhook = call.Path.Webhook(id);
-        return Answers.Json(await call.ShowWebhookAsync(name, webhook));
+        var stamp = await call.ReadStampAsync(name);
+        return Answers.Json(ResponseMapper.Of(await ReadStateAsync(call, name, webhook), name, stamp));
     }
 
     private static async Task<IResult> CreateAsync(string ledger, string id, GatewayCall call)
     {
         var name = call.Path.Ledger(ledger);
         var webhook = call.Path.Webhook(id);
-        var (isNew, created) = await call.CreateWebhookAsync(name, await call.ReadObjectAsync(
-            (ref json, errors) => WebhookInput.Read(ref json, errors, webhook, call.Options.AllowsPrivateWebhooks)));
+        var definition = await call.ReadObjectAsync(
+            (ref json, errors) => WebhookInput.Read(ref json, errors, webhook, call.Options.AllowsPrivateWebhooks));
+        var stamp = await call.ReadStampAsync(name);
+        var created = WithSecret(await call.RunAsync(new CreateWebhook(name, definition)), name, stamp);
+        var isNew = created.Secret is not null;
         if (isNew)
         {
             call.Http.Response.Headers.Location = call.Http.Request.PathBase + $"/v1/ledgers/{name}/webhooks/{webhook}";
@@ -147,18 +156,25 @@ internal static class WebhookEndpoints
         var webhook = call.Path.Webhook(id);
         var url = await call.ReadObjectAsync(
             (ref json, errors) => WebhookInput.ReadChange(ref json, errors, call.Options.AllowsPrivateWebhooks));
-        return Answers.Json(await call.ChangeWebhookUrlAsync(name, webhook, url));
+        return await ChangeAsync(call, webhook, new ChangeWebhookUrl(name, webhook, url));
     }
 
     private static async Task<IResult> ChangeSecretAsync(string ledger, string id, GatewayCall call)
     {
-        var changed = await call.ChangeWebhookSecretAsync(call.Path.Ledger(ledger), call.Path.Webhook(id));
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
+        var stamp = await call.ReadStampAsync(name);
+        var changed = WithSecret(await call.RunAsync(new ChangeWebhookSecret(name, webhook)) ?? throw NotFound(name, webhook), name, stamp);
         call.Http.Response.Headers.CacheControl = "no-store";
         return Answers.Json(changed);
     }
 
-    private static async Task<IResult> DeleteAsync(string ledger, string id, GatewayCall call) =>
-        Answers.Json(await call.DeleteWebhookAsync(call.Path.Ledger(ledger), call.Path.Webhook(id)));
+    private static Task<IResult> DeleteAsync(string ledger, string id, GatewayCall call)
+    {
+        var name = call.Path.Ledger(ledger);
+        var webhook = call.Path.Webhook(id);
+        return ChangeAsync(call, webhook, new DeleteWebhook(name, webhook));
+    }
 
     private static async Task<IResult> ReplayAsync(string ledger, string id, GatewayCall call)
     {
@@ -166,18 +182,51 @@ internal static class WebhookEndpoints
         var webhook = call.Path.Webhook(id);
         var cursors = new ListCursor(name, "events");
         var from = await call.ReadObjectAsync((ref json, errors) => WebhookInput.ReadReplay(ref json, errors, cursors));
-        return Answers.Json(await call.ReplayWebhookAsync(name, webhook, cursors, from));
+        return await cursors.NameLossAsync(ChangeAsync(call, webhook, new ReplayWebhook(name, webhook, from)));
     }
 
     private static async Task<IResult> ListFailedAsync(string ledger, string id, GatewayCall call) =>
-        Answers.Json(new FailedEventList(await call.ListFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id))));
+        ShowFailed((await ReadStateAsync(call, call.Path.Ledger(ledger), call.Path.Webhook(id))).Failed);
 
-    private static async Task<IResult> RetryAllAsync(string ledger, string id, GatewayCall call) =>
-        Answers.Json(new FailedEventList(await call.RetryFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), null)));
+    private static async Task<IResult> RetryAllAsync(string ledger, string id, GatewayCall call)
+    {
+        var retry = new RetryFailedEvents(call.Path.Ledger(ledger), call.Path.Webhook(id), Event: null);
+        return ShowFailed(await call.RunAsync(retry) ?? throw NotFound(retry.Ledger, retry.Name));
+    }
 
-    private static async Task<IResult> RetryAsync(string ledger, string id, string @event, GatewayCall call) =>
-        Answers.Json(new FailedEventList(await call.RetryFailedEventsAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), @event)));
+    private static async Task<IResult> RetryAsync(string ledger, string id, string @event, GatewayCall call)
+    {
+        var retry = new RetryFailedEvents(call.Path.Ledger(ledger), call.Path.Webhook(id), @event);
+        return ShowOneFailed(await call.RunAsync(retry) ?? throw NotFound(retry.Ledger, retry.Name), retry.Name, @event);
+    }
 
-    private static async Task<IResult> ForgetAsync(string ledger, string id, string @event, GatewayCall call) =>
-        Answers.Json(new FailedEventList(await call.ForgetFailedEventAsync(call.Path.Ledger(ledger), call.Path.Webhook(id), @event)));
+    private static async Task<IResult> ForgetAsync(string ledger, string id, string @event, GatewayCall call)
+    {
+        var forget = new ForgetFailedEvent(call.Path.Ledger(ledger), call.Path.Webhook(id), @event);
+        return ShowOneFailed(await call.RunAsync(forget) ?? throw NotFound(forget.Ledger, forget.Name), forget.Name, @event);
+    }
+
+    private static async Task<WebhookState> ReadStateAsync(GatewayCall call, LedgerName ledger, string webhook) =>
+        (await call.RunAsync(new ListWebhooks(ledger))).FirstOrDefault(known => known.Webhook.Name == webhook)
+        ?? throw NotFound(ledger, webhook);
+
+    // Reads the stamp first, so that nothing can fail after the change is made.
+    private static async Task<IResult> ChangeAsync(GatewayCall call, string webhook, LedgerWrite<WebhookState?> change)
+    {
+        var stamp = await call.ReadStampAsync(change.Ledger);
+        var state = await call.RunAsync(change) ?? throw NotFound(change.Ledger, webhook);
+        return Answers.Json(ResponseMapper.Of(state, change.Ledger, stamp));
+    }
+
+    private static WebhookDetails WithSecret(WebhookCreation made, LedgerName ledger, LedgerStamp stamp) => made.Refusal is { } refusal
+        ? throw new ProblemException(new(ProblemType.WebhookConflict, refusal))
+        : ResponseMapper.Of(made.State!, ledger, stamp) with { Secret = made.Secret };
+
+    private static IResult ShowOneFailed(IReadOnlyList<Runtime.FailedEvent> found, string webhook, string id) =>
+        found.Count == 0 ? throw new ProblemException(NotFoundProblems.Event(webhook, id)) : ShowFailed(found);
+
+    private static IResult ShowFailed(IReadOnlyList<Runtime.FailedEvent> failed) =>
+        Answers.Json(new FailedEventList([.. failed.Select(ResponseMapper.Of)]));
+
+    private static ProblemException NotFound(LedgerName ledger, string webhook) => new(NotFoundProblems.Webhook(ledger, webhook));
 }

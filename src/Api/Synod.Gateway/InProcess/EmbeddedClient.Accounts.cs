@@ -9,10 +9,10 @@ internal sealed partial class EmbeddedClient
     public Task<Written<AccountDetails>> OpenAccountAsync(LedgerName ledger, OpenAccount account, CancellationToken cancellationToken)
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(account));
-        return AskAsync(
+        return RunWithRetriesAsync(
             async call =>
             {
-                var done = ProblemMapper.Done(await call.SendAsync(new SubmitOne("open-accounts", ledger, account)));
+                var done = ProblemMapper.Done(await call.SubmitAsync("open-accounts", ledger, account));
                 return new Written<AccountDetails>(!done.IsRepeat, await call.ReadBackAsync(ledger, account.Id, done));
             },
             cancellationToken);
@@ -34,22 +34,24 @@ internal sealed partial class EmbeddedClient
 
         Task<AccountDetails> SendAsync(int? revision)
         {
-            var request = new SubmitOne("change-account", ledger, change with { Revision = revision });
-            return AskAsync(async call => await call.ReadBackAsync(ledger, change.Id, await call.SendAsync(request)), cancellationToken);
+            var command = change with { Revision = revision };
+            return RunWithRetriesAsync(
+                async call => await call.ReadBackAsync(ledger, change.Id, await call.SubmitAsync("change-account", ledger, command)),
+                cancellationToken);
         }
     }
 
     public Task<AccountDetails> ReadAccountAsync(
-        LedgerName ledger, AccountId id, ReadPoint? at, bool local, CancellationToken cancellationToken) => AskAsync(
+        LedgerName ledger, AccountId id, ReadPoint? at, bool local, CancellationToken cancellationToken) => RunWithRetriesAsync(
             async call => ResponseMapper.Of(
-                await call.AskAsync(ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)))
+                await call.RunAsync(ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)))
                 ?? throw ClientExceptions.Of(NotFoundProblems.Account(ledger, id))),
             cancellationToken);
 
     public Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken)
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
-        return AskAsync(call => call.ChangeGrantAsync(ledger, change), cancellationToken);
+        return RunWithRetriesAsync(call => call.ChangeGrantAsync(ledger, change), cancellationToken);
     }
 
     private static ReadConsistency ConsistencyOf(bool local) => local ? ReadConsistency.Local : ReadConsistency.Strong;

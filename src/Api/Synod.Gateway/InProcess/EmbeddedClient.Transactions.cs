@@ -7,6 +7,8 @@ namespace Synod.Embedded;
 /// <content>Transactions.</content>
 internal sealed partial class EmbeddedClient
 {
+    private const string Kind = SubmitCommands.TransactionsKind;
+
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken) => SubmitEachAsync(
             ledger, transactions, ColumnsOf,
@@ -17,28 +19,27 @@ internal sealed partial class EmbeddedClient
     {
         var areTogether = atomic || preview;
         return RepeatedBatch.SubmitAsync(
-            commands, items => AskAsync(call => RunAsync(call, items), cancellationToken), options.BeginRetries, cancellationToken,
-            areTogether);
+            commands, items => RunWithRetriesAsync(call => RunAsync(call, items), cancellationToken), options.BeginRetries,
+            cancellationToken, areTogether);
 
         async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
         {
             Submission.CheckCount(items.Count, gateway, areTogether);
             ClientExceptions.ThrowIfMalformed(BatchSyntax.Problem(items));
-            var batch = new SubmitBatch(ledger, items, atomic, preview);
-            var results = await call.SendAsync(batch);
+            var results = await call.SubmitBatchAsync(ledger, items, new BatchOptions(atomic, preview));
             if (areTogether && ProblemMapper.OfWhole(results) is { } whole)
             {
                 ProblemMapper.Done(whole);
             }
 
-            return new BatchResults(results, batch.IdOf);
+            return new BatchResults(results, item => BatchItems.IdOf(items, item));
         }
     }
 
     public Task<TransactionDetails> ReadTransactionAsync(
-        LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => AskAsync(
+        LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => RunWithRetriesAsync(
             async call => ResponseMapper.Of(
-                await call.AskAsync(ledger, new FindTransaction(id, ConsistencyOf(local)))
+                await call.RunAsync(ledger, new FindTransaction(id, ConsistencyOf(local)))
                 ?? throw ClientExceptions.Of(NotFoundProblems.Transaction(ledger, id))),
             cancellationToken);
 
@@ -58,16 +59,13 @@ internal sealed partial class EmbeddedClient
         LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken)
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(command));
-        return AskAsync(
+        return RunWithRetriesAsync(
             command is PostPending or CapturePending or VoidPending ? CallKind.Urgent : CallKind.Ordinary,
             async call =>
             {
                 var done = ProblemMapper.Done(command is SubmitTransaction submit
-                    ? (await call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, ColumnsOf([submit]))
-                    {
-                        ShowsStatus = true,
-                    }))[0]
-                    : await call.SendAsync(new SubmitOne(TransactionEndpoints.Kind, ledger, command)));
+                    ? (await call.RunAsync(new SubmitCommands(Kind, ledger, ColumnsOf([submit])) { IsReadBack = true }))[0]
+                    : await call.SubmitAsync(Kind, ledger, command));
                 var view = FreshTransaction.Find(done) ?? await call.ReadBackAsync(ledger, id, done);
                 if (command is SubmitTransaction or ReverseTransaction && ReleasedRetries.RefusalOf(view) is { } released)
                 {
@@ -96,8 +94,8 @@ internal sealed partial class EmbeddedClient
                 var problems = asked is TransactionBatch ? null : asked.Select(CommandSyntax.Problem).ToArray();
                 var isSound = problems is null || Array.TrueForAll(problems, problem => problem is null);
                 var sound = isSound ? asked : [.. asked.Where((_, i) => problems![i] is null)];
-                IReadOnlyList<CommandResult> results = sound.Count == 0 ? [] : await AskAsync(
-                    call => call.SendAsync(new SubmitMany(TransactionEndpoints.Kind, ledger, prepare(sound))), cancellationToken);
+                IReadOnlyList<CommandResult> results = sound.Count == 0 ? [] : await RunWithRetriesAsync(
+                    call => call.RunAsync(new SubmitCommands(Kind, ledger, prepare(sound))), cancellationToken);
                 if (problems is null)
                 {
                     return new BatchResults(results, i => idOf(asked, i));

@@ -20,6 +20,9 @@ internal sealed partial class EmbeddedClient(
 
     private readonly CallLimiter _limiter = new(CallLimits.OfClient(options, CallLimits.OfEmbeddedClient), options.Clock);
 
+    // Created for the first call, since a host's open ledgers are the same for every call. A race creates it twice, which does no harm.
+    private OperationRunner? _runner;
+
     /// <summary>Creates the client of an embedded ledger.</summary>
     /// <param name="host">The ledgers.</param>
     /// <param name="options">When to give up, and which keys to trust.</param>
@@ -40,10 +43,10 @@ internal sealed partial class EmbeddedClient(
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(ledger)
             ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name."));
-        return AskAsync(
+        return RunWithRetriesAsync(
             async call =>
             {
-                var creation = await call.SendAsync(new CreateLedgerCommand(ledger));
+                var creation = await call.RunAsync(new CreateAndOpenLedger(ledger));
                 return new Written<LedgerSummary>(!ProblemMapper.Done(creation.Result).IsRepeat, ResponseMapper.Of(creation.Ledger!));
             },
             cancellationToken);
@@ -53,7 +56,7 @@ internal sealed partial class EmbeddedClient(
     {
         try
         {
-            return (await (await host.OpenedAsync(cancellationToken)).CheckAsync(cancellationToken))?.Message;
+            return (await (await host.OpenedAsync(cancellationToken)).Health.CheckAsync(cancellationToken))?.Message;
         }
         catch (Exception e) when (ClientExceptions.Of(e) is { } failure)
         {
@@ -61,11 +64,11 @@ internal sealed partial class EmbeddedClient(
         }
     }
 
-    /// <summary>Asks until there is an answer, within the bounds of the <see cref="RetryPolicy"/>, as a client over HTTP does.</summary>
-    private Task<T> AskAsync<T>(Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken) =>
-        AskAsync(CallKind.Ordinary, ask, cancellationToken);
+    /// <summary>Repeats an attempt until it has a result, within the bounds of the <see cref="RetryPolicy"/>.</summary>
+    private Task<T> RunWithRetriesAsync<T>(Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
+        RunWithRetriesAsync(CallKind.Ordinary, attempt, cancellationToken);
 
-    private async Task<T> AskAsync<T>(CallKind kind, Func<DirectCall, Task<T>> ask, CancellationToken cancellationToken)
+    private async Task<T> RunWithRetriesAsync<T>(CallKind kind, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken)
     {
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
         // The caller gets its context back when this method returns its task.
@@ -95,7 +98,8 @@ internal sealed partial class EmbeddedClient(
             try
             {
                 var ledgers = await host.OpenedAsync(cancellationToken);
-                return await ask(new DirectCall(ledgers, memory, declarations?.Prefixes, cancellationToken));
+                _runner ??= new OperationRunner(ledgers, memory);
+                return await attempt(new DirectCall(ledgers, _runner, declarations?.Prefixes, cancellationToken));
             }
             catch (Exception e) when (ClientExceptions.Of(e) is { } known)
             {
@@ -139,31 +143,23 @@ internal sealed partial class EmbeddedClient(
         // Nothing reopens ledgers that this process has closed, so that ends a stream.
         public override bool IsOutage(SynodException failure) => ClientExceptions.IsPassing(failure);
 
-        protected override Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken) => client.AskAsync(
-            ApiPath.KindOf(request.Method.Method, request.Path),
-            call => routes.SendAsync(request, call.Ledgers, cancellationToken),
-            cancellationToken);
+        protected override Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken) =>
+            client.RunWithRetriesAsync(
+                ApiPath.KindOf(request.Method.Method, request.Path),
+                call => routes.SendAsync(request, call.Ledgers, cancellationToken),
+                cancellationToken);
     }
 
     /// <summary>One attempt. Its requests bypass the mediator.</summary>
     private sealed class DirectCall(
-        ILedgerService ledgers, MemoryBudget memory, PrefixDeclarations? declared, CancellationToken cancellationToken) : LedgerCall
+        ILedgerService ledgers, OperationRunner runner, PrefixDeclarations? declared, CancellationToken cancellationToken) : LedgerCall
     {
         public ILedgerService Ledgers => ledgers;
 
-        public override ValueTask<LedgerStamp> ReadStampAsync(LedgerName ledger) => ledgers.ReadStampAsync(ledger, cancellationToken);
-
-        public override async Task<T> SendAsync<T>(IRunnable<T> request)
+        public override async Task<T> RunAsync<T>(ServiceRequest<T> request)
         {
-            if (request is not LedgerCommand command)
-            {
-                return await request.RunAsync(ledgers, cancellationToken);
-            }
-
-            await ServiceCharts.BeforeAsync(command, declared, ledgers, cancellationToken);
-            using var lease = memory.Lease(command.Name);
-            await lease.GrowToAsync(command.MemoryIn(ledgers), cancellationToken);
-            return await request.RunAsync(ledgers, cancellationToken);
+            await ServiceCharts.BeforeAsync(request, declared, ledgers, cancellationToken);
+            return await runner.RunAsync(request, cancellationToken);
         }
     }
 }

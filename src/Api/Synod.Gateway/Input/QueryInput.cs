@@ -390,7 +390,8 @@ internal sealed class QueryInput
         _ => Wrong<TimeSpan>("wait", "'wait' must be a whole number of seconds from 0 to 60"),
     };
 
-    private Proofs.Timeline TimelineOf(LedgerName ledger) => _http.RequestServices.GetRequiredService<ILedgerService>().TimelineOf(ledger);
+    private Proofs.Timeline TimelineOf(LedgerName ledger) =>
+        _http.RequestServices.GetRequiredService<ILedgerService>().Facts.TimelineOf(ledger);
 
     private IReadOnlyList<ShardCut> Known(LedgerName ledger)
     {

@@ -12,17 +12,17 @@ internal sealed class GatewayMediator : IDisposable
 {
     private readonly ServiceProvider _own;
 
-    public GatewayMediator(ILedgerService ledgers, ILoggerFactory logs)
+    public GatewayMediator(ILedgerService ledgers, MemoryBudget memory, ILoggerFactory logs)
     {
-        _own = BuildContainer(ledgers, logs);
+        _own = BuildContainer(new OperationRunner(ledgers, memory), logs);
         Mediator = _own.GetRequiredService<IMediator>();
     }
 
     public IMediator Mediator { get; }
 
-    /// <summary>Mediator and behaviours have no state, so one of each serves all requests, and a request needs no scope.</summary>
-    public static ServiceProvider BuildContainer(ILedgerService ledgers, ILoggerFactory logs) => new ServiceCollection()
-        .AddSingleton(ledgers)
+    /// <summary>The mediator and its behaviour have no state, so they serve all requests, and a request needs no scope.</summary>
+    public static ServiceProvider BuildContainer(OperationRunner runner, ILoggerFactory logs) => new ServiceCollection()
+        .AddSingleton(runner)
         .AddSingleton(logs.CreateLogger<GatewayRequest>())
 
         // The application may bring MediatR 13 or later, whose mediator needs this factory.
@@ -32,7 +32,6 @@ internal sealed class GatewayMediator : IDisposable
             mediator.Lifetime = ServiceLifetime.Singleton;
             mediator.RegisterServicesFromAssemblyContaining<GatewayRequest>();
             mediator.AddOpenBehavior(typeof(ReportingBehavior<,>), ServiceLifetime.Singleton);
-            mediator.AddOpenBehavior(typeof(ValidationBehavior<,>), ServiceLifetime.Singleton);
         })
 
         // The scan leaves out generic handlers.

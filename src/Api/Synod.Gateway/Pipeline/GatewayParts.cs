@@ -11,20 +11,23 @@ namespace Synod.Gateway;
 /// create a scope for each request. Their presence also marks an endpoint as part of the API. Embedded clients share their endpoints, so
 /// their requests carry the parts as a feature.
 /// </summary>
-/// <param name="Mediator">Validates and reports requests to the ledger; null for an embedded client, whose requests bypass it.</param>
+/// <param name="Mediator">Reports requests to the ledger; null for an embedded client, whose requests bypass it.</param>
 /// <param name="Options">The limits.</param>
 /// <param name="Bodies">The limits for large bodies.</param>
 /// <param name="Turns">Limits how many large answers are made at once; null for no limit.</param>
 /// <param name="Limits">The limits of requests.</param>
 /// <param name="Time">Measures waits.</param>
 /// <param name="Memory">The memory for writes.</param>
-/// <param name="Ledgers">The ledgers, for the estimates of that memory.</param>
+/// <param name="Ledgers">The ledgers, for the reads that do not count as requests.</param>
 /// <param name="Declared">The host's declarations of ledgers with a prefix; null for none.</param>
 /// <param name="Stopping">Cancelled when the host begins to stop: requests that only wait have to end then.</param>
 internal sealed record GatewayParts(
     IMediator? Mediator, GatewayOptions Options, BodyLimits Bodies, AnswerTurns? Turns, RequestLimits Limits, TimeProvider Time,
     MemoryBudget Memory, ILedgerService Ledgers, PrefixDeclarations? Declared, CancellationToken Stopping)
 {
+    /// <summary>Admits the writes.</summary>
+    public OperationRunner Runner { get; } = new(Ledgers, Memory);
+
     /// <summary>Resolves the parts from the host's services.</summary>
     public static GatewayParts From(IServiceProvider services) => new(
         services.GetRequiredService<GatewayMediator>().Mediator,
@@ -46,7 +49,7 @@ internal sealed record GatewayParts(
     public static BodyLimits BodiesOf(HttpContext httpContext) =>
         Of(httpContext)?.Bodies ?? httpContext.RequestServices.GetRequiredService<BodyLimits>();
 
-    /// <summary>Takes a request to the ledgers.</summary>
-    public Task<T> SendAsync<T>(IRunnable<T> request, CancellationToken cancellationToken) =>
-        Mediator?.Send(request, cancellationToken) ?? request.RunAsync(Ledgers, cancellationToken).AsTask();
+    /// <summary>Takes a request whose memory is reserved to the runner.</summary>
+    public Task<T> SendAsync<T>(ServiceRequest<T> request, CancellationToken cancellationToken) =>
+        Mediator?.Send(new GatewayRequest<T>(request), cancellationToken) ?? Runner.RunReservedAsync(request, cancellationToken).AsTask();
 }

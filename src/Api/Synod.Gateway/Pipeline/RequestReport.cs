@@ -7,7 +7,7 @@ namespace Synod.Gateway;
 /// Traces, counts and logs a request with its kind, ledger and outcome, never an id or an amount. Requests are logged at Debug; problems
 /// for operators (no majority, unknown outcomes) are warnings.
 /// </summary>
-internal readonly struct RequestReport(GatewayRequest request, ILogger logger) : IDisposable
+internal readonly struct RequestReport(ServiceRequest request, ILogger logger) : IDisposable
 {
     private readonly Activity? _activity =
         GatewayTelemetry.Source.StartActivity(request.Kind)?.SetTag("synod.ledger", request.About?.Value);

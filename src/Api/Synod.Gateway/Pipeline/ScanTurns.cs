@@ -19,12 +19,12 @@ internal sealed class ScanTurns(int turns)
     private readonly Dictionary<string, (SemaphoreSlim Front, int Count)> _lines = [];
 
     /// <summary>True for searches, journals, statements and sums of the past.</summary>
-    public static bool AreFor(object question) => question switch
+    public static bool AreFor(object query) => query switch
     {
         ListAccounts { Match: not null } or ListAccounts { LimitUsedPercent: not null } => true,
         ListAccounts { Filter: var filter } => filter is not { Search: "", Text: "", Metadata.IsEmpty: true, Asset: null },
         SumAccounts { Filter: var filter } => (filter.At ?? filter.EffectiveBefore ?? filter.EffectiveFrom) is not null,
-        _ => question is ListTransactions or ReadJournal or ReadStatement or ReadBalanceHistory or ProveBalance { From: not null },
+        _ => query is ListTransactions or ReadJournal or ReadStatement or ReadBalanceHistory or ProveBalance { From: not null },
     };
 
     /// <summary>Waits for a turn, which must be released.</summary>

@@ -11,17 +11,17 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
     /// <summary>Gives the ledger of a write its declared chart, unless this process has done so.</summary>
     /// <param name="declared">The host's declarations with a prefix; null for none.</param>
     public static Task BeforeAsync(
-        object request, PrefixDeclarations? declared, ILedgerService ledgers, CancellationToken cancellationToken)
+        ServiceRequest request, PrefixDeclarations? declared, ILedgerService ledgers, CancellationToken cancellationToken)
     {
-        if (declared is null or { IsEmpty: true } || request is not LedgerCommand command || ChangesLedgerItself(command))
+        if (declared is null or { IsEmpty: true } || request is not { IsWrite: true, About: { } ledger } || ChangesLedgerItself(request))
         {
             return Task.CompletedTask;
         }
 
         var charts = new ServiceCharts(ledgers);
-        return command.Kind == "change-chart"
-            ? charts.BeforeEditAsync(command.Name, declared, cancellationToken)
-            : charts.BeforeWriteAsync(command.Name, declared, cancellationToken);
+        return request.Kind == "change-chart"
+            ? charts.BeforeEditAsync(ledger, declared, cancellationToken)
+            : charts.BeforeWriteAsync(ledger, declared, cancellationToken);
     }
 
     /// <summary>Gives a ledger its declared chart, unless this process has done so.</summary>
@@ -52,7 +52,7 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
     }
 
     public async Task<ChartDetails> ReadAsync(LedgerName ledger, CancellationToken cancellationToken) =>
-        ResponseMapper.Of(await ledgers.AskAsync(ledger, new ReadChart(), cancellationToken));
+        ResponseMapper.Of(await ledgers.RunAsync(ledger, new ReadChart(), cancellationToken));
 
     public async Task<ChartDetails> SetAsync(
         LedgerName ledger, IReadOnlyList<ChartRule> rules, int revision, ChartDeclaration declaration, CancellationToken cancellationToken)
@@ -62,7 +62,7 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
         try
         {
             var change = new ChangeChart(rules, revision) { Declaration = declaration };
-            return ResponseMapper.Of(await ledgers.AskAsync(ledger, change, cancellationToken));
+            return ResponseMapper.Of(await ledgers.RunAsync(ledger, change, cancellationToken));
         }
         catch (RefusedException e)
         {
@@ -71,6 +71,6 @@ internal sealed class ServiceCharts(ILedgerService ledgers) : IChartAccess
         }
     }
 
-    private static bool ChangesLedgerItself(LedgerCommand command) => command.Kind
+    private static bool ChangesLedgerItself(ServiceRequest request) => request.Kind
         is "create-ledger" or "join-consortium" or "declare-chart" or "delete-ledger" or "undelete-ledger" or "purge-ledger";
 }

@@ -150,8 +150,8 @@ internal sealed class WebhookDelivery(
         try
         {
             var wait = _waiting.Count == 0 && _idleReads < IdleReads ? ReadWait : TimeSpan.Zero;
-            var question = new ReadEvents(_state.Webhook.Filter, _read, room, wait) { MayMoveBack = true };
-            var page = await ledgers.AskAsync(ledger, question, stop);
+            var query = new ReadEvents(_state.Webhook.Filter, _read, room, wait) { MayMoveBack = true };
+            var page = await ledgers.RunAsync(ledger, query, stop);
             var before = new ValueList<ulong>(page.From);
             var read = new List<Outgoing>();
             foreach (var happened in page.Events)
@@ -167,7 +167,7 @@ internal sealed class WebhookDelivery(
             if (_idleReads >= IdleReads)
             {
                 // A change of the webhook is an entry too, and so ends the rest.
-                await ledgers.AskAsync(ledger, new AwaitEvents(AnyEntry, page, MaxRest), stop);
+                await ledgers.RunAsync(ledger, new AwaitEvents(AnyEntry, page, MaxRest), stop);
             }
         }
         catch (HistoryLostException e)

@@ -27,9 +27,9 @@ internal sealed class WebhookMessages(ILedgerService ledgers, LedgerName ledger)
             _ => ReceiptOf.Latest,
         };
         var receipt = state.Webhook.HasReceipts && happened.Creation is { } creation
-            ? await ledgers.AskAsync(ledger, new FindReceipt(creation.Id, of), cancellationToken)
+            ? await ledgers.RunAsync(ledger, new FindReceipt(creation.Id, of), cancellationToken)
             : null;
-        var stamp = await ledgers.ReadStampAsync(ledger, cancellationToken);
+        var stamp = await ledgers.RunAsync(new ReadStamp(ledger), cancellationToken);
         var body = ResponseMapper.Of(happened, ledger, stamp, _cursors.Write(stamp.Bind(next))) with { Receipt = receipt };
 
         // The specification allows no dot in an id.

@@ -33,7 +33,7 @@ internal sealed partial class WebhookService(
 
     private async Task StartNewAsync(HttpMessageInvoker http, CancellationToken stop)
     {
-        if (ledgers.Webhooks is not { } webhooks)
+        if (ledgers.Facts.Webhooks is not { } webhooks)
         {
             return;
         }

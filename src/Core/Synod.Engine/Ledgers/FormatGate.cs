@@ -70,7 +70,11 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
         }
     }
 
-    /// <inheritdoc cref="Hosts.ILedgerService.RequireFormatAsync"/>
+    /// <summary>
+    /// Raises the store format permanently to that of a feature, provided that every running process can read that format. A repeat checks
+    /// the processes even if the store already has the format, because an earlier call may have failed after raising it.
+    /// </summary>
+    /// <exception cref="UpgradeIncompleteException">Some processes are not known to read the format, or do not allow it.</exception>
     /// <exception cref="UnavailableException">The store does not answer. The format may have been raised.</exception>
     public async ValueTask RequireAsync(StoreFeature feature, CancellationToken cancellationToken)
     {

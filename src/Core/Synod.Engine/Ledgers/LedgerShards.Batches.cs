@@ -8,7 +8,7 @@ namespace Synod.Engine.Ledgers;
 /// </content>
 public sealed partial class LedgerShards
 {
-    /// <summary>Executes a batch: see <see cref="Hosts.ILedgerService.SubmitBatchAsync"/>.</summary>
+    /// <summary>Executes a batch: see <see cref="Hosts.BatchOptions"/>.</summary>
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {

@@ -137,7 +137,7 @@ public sealed partial class LedgerShards
         await _across.Reconciler.ReconcileAsync(shard, accounts: null, cancellationToken);
     }
 
-    /// <summary>Erases metadata: see <see cref="Hosts.ILedgerService.EraseMetadataAsync"/>.</summary>
+    /// <summary>Erases metadata: see <see cref="Hosts.EraseLedgerMetadata"/>.</summary>
     public async ValueTask<MetadataErasure?> EraseMetadataAsync(MetadataOwner owner, CancellationToken cancellationToken)
     {
         if (owner.Transaction is not { } transaction)

@@ -2,17 +2,15 @@ using Synod.Engine.Shards;
 
 namespace Synod.Engine.Ledgers;
 
-/// <content>Queries. Each <see cref="ILedgerQuestion{T}"/> combines the shards' results itself, with the helpers in this file.</content>
+/// <content>Queries. Each <see cref="ILedgerQuery{T}"/> combines the shards' results itself, with the helpers in this file.</content>
 public sealed partial class LedgerShards
 {
     /// <summary>The shared scan for the readers in this process that wait for new events.</summary>
     internal EventWatch Watch { get; } = new();
 
     /// <summary>Runs a client's query against the ledger.</summary>
-    public ValueTask<T> AskAsync<T>(ILedgerQuestion<T> question, CancellationToken cancellationToken)
-    {
-        return question.AnswerAsync(this, cancellationToken);
-    }
+    public ValueTask<T> RunAsync<T>(ILedgerQuery<T> query, CancellationToken cancellationToken) =>
+        query.ExecuteAsync(this, cancellationToken);
 
     /// <summary>Runs the same operation on every shard, and returns the results in shard order.</summary>
     internal Task<T[]> RunOnEachAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>

@@ -26,7 +26,7 @@ public sealed partial class ReadReplica
 
     private ulong PurgedUpTo => _rows.Note?.Purged ?? 0;
 
-    private protected override IReadOnlyList<LedgerName> Kept => KeptDeleted;
+    internal override IReadOnlyList<LedgerName> Kept => KeptDeleted;
 
     /// <summary>
     /// Purges all deleted ledgers from this replica, even those kept as evidence of a fork, before the replica is promoted to a server.

@@ -14,7 +14,7 @@ namespace Synod.Engine.Replicas;
 /// It executes every block again and checks its signature, and keeps evidence if a source shows a forked history. It answers reads, and
 /// refuses writes. It stores blocks in the same form as a restored store, so it can be promoted to a server.
 /// </summary>
-public sealed partial class ReadReplica : LedgerService, ILedgerService
+public sealed partial class ReadReplica : LedgerService
 {
     private const int MaxProblems = 10;
 
@@ -133,7 +133,10 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
     protected override ICheckpointSigner Signer => _ports.Signer;
 
     /// <inheritdoc/>
-    protected override IShard Directory => List;
+    protected internal override IShard Directory => List;
+
+    /// <inheritdoc/>
+    protected internal override FormatGate Format => _parts.Format;
 
     /// <inheritdoc/>
     protected override LedgerShards DirectoryShards => _directory.Router;
@@ -141,7 +144,7 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
     /// <inheritdoc/>
     protected override LedgerCensus Census => List.Census;
 
-    private protected override StoreAlarms StoredHeads => _rows.Stored;
+    internal override StoreAlarms StoredHeads => _rows.Stored;
 
     private string[] Problems
     {
@@ -191,49 +194,19 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
     };
 
     /// <inheritdoc/>
-    /// <remarks>
-    /// The base class does not implement this member, and so gets the interface's default. This class lists <see cref="ILedgerService"/>
-    /// again in its declaration, so that calls through the interface reach this method.
-    /// </remarks>
-    public ValueTask RaiseFormatAsync(CancellationToken cancellationToken) =>
-        _parts.Format.RequireAsync(FormatGate.OnRequest, cancellationToken);
-
-    /// <inheritdoc/>
-    public override ValueTask RequireFormatAsync(int format, string cause, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
-
-    /// <inheritdoc/>
     public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) => throw Shard.OnlyFollows;
-
-    /// <inheritdoc/>
-    public override ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
+        LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken) =>
         throw Shard.OnlyFollows;
 
-    /// <summary>
-    /// Erases metadata in a deleted ledger that this replica keeps, because the source can no longer send erasures for such a ledger. For
-    /// any other ledger the call is refused, like all writes.
-    /// </summary>
-    public override ValueTask<MetadataErasure?> EraseMetadataAsync(
-        LedgerName ledger, MetadataOwner owner, CancellationToken cancellationToken) =>
-        KeepsDeleted && _kept.ContainsKey(ledger) ? base.EraseMetadataAsync(ledger, owner, cancellationToken) : throw Shard.OnlyFollows;
-
     /// <inheritdoc/>
-    public override async ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken)
+    public override ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken) => operation switch
     {
-        await ServiceAnswer.OfAsync(() => FindAsync(ledger, cancellationToken));
-        if (_kept.GetValueOrDefault(ledger) is { IsOutOfMemory: true } kept)
-        {
-            await ServiceAnswer.OfAsync(async () =>
-            {
-                await kept.LoadAsync();
-                return true;
-            });
-        }
+        RunQuery<T> query => LoadAndRunAsync(query, cancellationToken),
 
-        using var use = _open.TryUse(ledger);
-        return await base.AskAsync(ledger, question, cancellationToken);
-    }
+        // The source can no longer send erasures for a deleted ledger that this replica keeps, so only those are erased here.
+        EraseLedgerMetadata erasure when !KeepsDeleted || !_kept.ContainsKey(erasure.Ledger) => throw Shard.OnlyFollows,
+        _ => base.RunAsync(operation, cancellationToken),
+    };
 
     /// <summary>Loads the replica's data from its own disk, without contacting a source. Call it before <see cref="RunAsync"/>.</summary>
     /// <exception cref="UnavailableException">The replica's stored blocks cannot be read.</exception>
@@ -347,7 +320,7 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
         (_open.Touch(name) is { IsLoaded: true } open ? open : _kept.GetValueOrDefault(name))?.Router;
 
     /// <inheritdoc/>
-    protected override async Task<LedgerShards> OpenAsync(LedgerInfo info)
+    protected internal override async Task<LedgerShards> OpenAsync(LedgerInfo info)
     {
         using var use = await UseAsync(info.Name) ?? throw new LedgerNotFoundException(info.Name.Value, isDeleted: true);
         return use.Ledger.Router;
@@ -357,13 +330,30 @@ public sealed partial class ReadReplica : LedgerService, ILedgerService
     protected override Task<LedShard[]> ListLedAsync() => Task.FromResult(Shards.Select(shard => shard.Status).ToArray());
 
     /// <inheritdoc/>
-    protected override async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => (await ListLedAsync(), _closesCopies);
+    protected internal override async Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => (await ListLedAsync(), _closesCopies);
 
     /// <inheritdoc/>
     protected override bool Leads(ShardKey shard) => false;
 
-    private protected override Task<SleepingHead[]?> ReadChangedAsync(
+    internal override Task<SleepingHead[]?> ReadChangedAsync(
         Timestamp since, TimeSpan overlap, CancellationToken cancellationToken) => _rows.ReadChangedAsync(since, cancellationToken);
+
+    // Keeps the ledger open while the query runs.
+    private async ValueTask<T> LoadAndRunAsync<T>(RunQuery<T> query, CancellationToken cancellationToken)
+    {
+        await ServiceAnswer.OfAsync(() => FindAsync(query.Ledger, cancellationToken));
+        if (_kept.GetValueOrDefault(query.Ledger) is { IsOutOfMemory: true } kept)
+        {
+            await ServiceAnswer.OfAsync(async () =>
+            {
+                await kept.LoadAsync();
+                return true;
+            });
+        }
+
+        using var use = _open.TryUse(query.Ledger);
+        return await base.RunAsync(query, cancellationToken);
+    }
 
     // The weekly check for damaged blocks must read through the write buffer. Otherwise it would report blocks that are still buffered as
     // lost.

@@ -56,36 +56,32 @@ public sealed partial class OrleansClient : Machines
     /// <summary>Calls the grain wherever it has a method, and a silo's own service for the rest.</summary>
     private sealed class GrainLedgers(IClusterClient client, ILedgerService silo) : ForwardedLedgers(silo)
     {
-        // The silos send them.
-        public override Webhooks? Webhooks => null;
-
-        public override async ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken) =>
-            await (ledger.Together is { } together
-                ? Grain(ledger.Name).CreateAsync(ledger.Shards, ledger.TimeZone, together, cancellationToken)
-                : Grain(ledger.Name).CreateAsync(ledger.Shards, ledger.TimeZone, cancellationToken));
-
-        public override async ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken) =>
-            await Grain(name).FindAsync(cancellationToken);
-
-        public override async ValueTask<CommandResult> CloseBooksAsync(
-            LedgerName ledger, Timestamp before, CancellationToken cancellationToken) =>
-            await Grain(ledger).CloseBooksAsync(before, cancellationToken);
+        public override IServiceFacts Facts { get; } = new PlainFacts();
 
         // An app has commands, and no columns.
         public override async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-            LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken) =>
-            await Grain(ledger).SubmitAsync(commands.ToArray(), cancellationToken);
+            LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken) =>
+            await (batch is var (atomic, preview)
+                ? Grain(ledger).SubmitBatchAsync(commands.ToArray(), atomic, preview, cancellationToken)
+                : Grain(ledger).SubmitAsync(commands.ToArray(), cancellationToken));
 
-        public override async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
-            LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken) =>
-            await Grain(ledger).SubmitBatchAsync(commands.ToArray(), atomic, preview, cancellationToken);
-
-        public override ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken) =>
-            Ask(Grain(ledger), question, cancellationToken) is { } call
+        public override ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken) =>
+            operation.About is { } ledger && Run(Grain(ledger), operation, cancellationToken) is { } call
                 ? new((Task<T>)call)
-                : base.AskAsync(ledger, question, cancellationToken);
+                : base.RunAsync(operation, cancellationToken);
 
-        private static Task? Ask(ILedgerGrain grain, object question, CancellationToken token) => question switch
+        private static Task? Run<T>(ILedgerGrain grain, Operation<T> operation, CancellationToken token) => operation switch
+        {
+            CreateAndOpenLedger { Command: { Together: { } together } ledger } =>
+                grain.CreateAsync(ledger.Shards, ledger.TimeZone, together, token),
+            CreateAndOpenLedger { Command: var ledger } => grain.CreateAsync(ledger.Shards, ledger.TimeZone, token),
+            DescribeLedger => grain.FindAsync(token),
+            CloseLedgerBooks close => grain.CloseBooksAsync(close.Before, token),
+            RunQuery<T> run => Query(grain, run.Query, token),
+            _ => null,
+        };
+
+        private static Task? Query(ILedgerGrain grain, object query, CancellationToken token) => query switch
         {
             FindAccount q => grain.FindAccountAsync(q.Id, q.AsOf, q.Consistency, token),
             ReadAccounts q => grain.ReadAccountsAsync([.. q.Ids], token),

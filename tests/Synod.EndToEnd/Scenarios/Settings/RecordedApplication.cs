@@ -21,24 +21,21 @@ public sealed class RecordedApplication : Application
 
     private sealed class Recorder(ILedgerService next, ConcurrentQueue<Command> recorded) : ForwardedLedgers(next)
     {
-        public override ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken)
-        {
-            recorded.Enqueue(ledger);
-            return base.CreateLedgerAsync(ledger, cancellationToken);
-        }
-
         public override ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-            LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+            LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken)
         {
             commands.ToList().ForEach(recorded.Enqueue);
-            return base.SubmitAsync(ledger, commands, cancellationToken);
+            return base.SubmitAsync(ledger, commands, batch, cancellationToken);
         }
 
-        public override ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
-            LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
+        public override ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken)
         {
-            commands.ToList().ForEach(recorded.Enqueue);
-            return base.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken);
+            if (operation is CreateAndOpenLedger create)
+            {
+                recorded.Enqueue(create.Command);
+            }
+
+            return base.RunAsync(operation, cancellationToken);
         }
     }
 }

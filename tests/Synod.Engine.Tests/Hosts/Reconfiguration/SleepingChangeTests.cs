@@ -197,7 +197,7 @@ public sealed class SleepingChangeTests : IAsyncLifetime, IAsyncDisposable
         server = await _store.StartAsync(_store.Open(Second));
         foreach (var tenant in Tenants)
         {
-            Assert.NotNull(await server.AskAsync(tenant, new FindAccount(AccountId.Parse("a")), default));
+            Assert.NotNull(await server.RunAsync(tenant, new FindAccount(AccountId.Parse("a")), default));
         }
     }
 }

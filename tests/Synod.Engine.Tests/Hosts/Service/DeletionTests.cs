@@ -126,7 +126,7 @@ public class DeletionTests
         var (server, late) = (await machine.StartWithBankAsync(), new TaskCompletionSource());
         await server.SubmitOneAsync(Pay("paid", "world", "a", 1));
         machine.Index.BeforeFind = ids => ids.Count > 0 ? late.Task : Task.CompletedTask;
-        var read = server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask();
+        var read = server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default).AsTask();
 
         await PurgeAsync(server);
         late.SetResult();

@@ -155,25 +155,22 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
     {
         ILedgerService server = await _machine.StartWithBankAsync();
 
-        await server.RaiseFormatAsync(default);
+        await server.RunAsync(RaiseFormat.ToNewest, default);
 
         Assert.Equal(StoreFormats.Newest, _format.Declared);
         Assert.Contains(_log.Lines, line => line.Contains("an operator's request", StringComparison.Ordinal));
     }
 
     [Fact]
-    public async Task An_operator_raises_the_format_of_a_read_replica_though_no_feature_can()
+    public async Task An_operator_raises_the_format_of_a_read_replica()
     {
         using var own = new TestSigner();
         var ports = new ReplicaPorts(
             [], new MemorySlotStore(), new MemoryShardIndex(), new FollowerNotes(), own, new SeededEntropy(1), _machine.Time);
-        ILedgerService replica = new ReadReplica(ports with { Format = _format }, [], new ShardOptions(), NullLoggerFactory.Instance);
-
-        await Assert.ThrowsAsync<UnavailableException>(
-            async () => await replica.RequireFormatAsync(StoreFormats.Newest, "a test", default));
+        var replica = new ReadReplica(ports with { Format = _format }, [], new ShardOptions(), NullLoggerFactory.Instance);
         Assert.NotEqual(StoreFormats.Newest, _format.Declared);
 
-        await replica.RaiseFormatAsync(default);
+        await replica.RunAsync(RaiseFormat.ToNewest, default);
         Assert.Equal(StoreFormats.Newest, _format.Declared);
     }
 
@@ -186,7 +183,7 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
         var server = await _machine.StartWithBankAsync();
         await server.SubmitOneAsync(Pay("debt", "a", "world", 90) with { PastOverdraft = true });
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(StoreFormatTests.Sale("sale")));
-        var trusted = TrustedKeys.Parse(await server.AskAsync(LedgerName.Directory, new ReadKeyHistory(), default));
+        var trusted = TrustedKeys.Parse(await server.RunAsync(LedgerName.Directory, new ReadKeyHistory(), default));
         var format = new DeclaredFormat { Declared = 7 };
         using var own = new TestSigner();
         using var stop = new CancellationTokenSource();

@@ -40,7 +40,8 @@ public sealed class FormerTenantTests : IAsyncLifetime, IAsyncDisposable
 
         Assert.DoesNotContain(Sealed, written);
         Assert.Equal((0, 0), (_droppedFromIndex.Count, _checkpoints.Dropped.Count));
-        Assert.Equal([Sealed], (await server.FindLedgersAsync(new(9, States: [LedgerState.Sealed]), default)).Select(one => one.Name));
+        var listed = await server.RunAsync(new SearchLedgers(new(9, States: [LedgerState.Sealed])), default);
+        Assert.Equal([Sealed], listed.Select(one => one.Name));
         Assert.Equal(2, server.Shards.First().Census.Count);
         Assert.Empty(server.Troubles);
     }

@@ -40,12 +40,12 @@ public class LedgerCreationTests
 
         protected override ICheckpointSigner Signer => signer;
 
-        protected override IShard Directory => directory;
+        protected internal override IShard Directory => directory;
 
         protected override LedgerShards DirectoryShards => throw new NotSupportedException();
 
         protected override LedgerShards? FindOpen(LedgerName name) => null;
 
-        protected override Task<LedgerShards> OpenAsync(LedgerInfo info) => server.FindAsync(info.Name, default).AsTask();
+        protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info) => server.FindAsync(info.Name, default).AsTask();
     }
 }

@@ -80,10 +80,10 @@ public class LocalLedgersTests
                 Bank, [.. Enumerable.Range(0, 30).Select(j => Pay($"t{i}.{j}", "world", "a", 1))], default);
         }
 
-        var keys = (await server.AskAsync(Bank, new ListVerifierKeys(), default)).Select(VerifierKey.Parse).ToArray();
+        var keys = (await server.RunAsync(Bank, new ListVerifierKeys(), default)).Select(VerifierKey.Parse).ToArray();
         for (var i = 0; i < 20; i++)
         {
-            var text = await server.AskAsync(Bank, new FindReceipt(TransactionId.Parse($"t{i}.{i}")), default);
+            var text = await server.RunAsync(Bank, new FindReceipt(TransactionId.Parse($"t{i}.{i}")), default);
             var verified = ReceiptVerifier.Verify(text!, keys);
             Assert.Equal($"t{i}.{i}", Assert.IsType<TransactionPosted>(EntryCodec.Decode(verified.Entry)).Id.Value);
         }
@@ -101,7 +101,7 @@ public class LocalLedgersTests
 
         await machine.Time.AdvanceUntilAsync(TimeSpan.FromSeconds(61), () => expired.Task.IsCompleted);
 
-        var view = await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("p")), default);
+        var view = await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("p")), default);
         Assert.IsType<PendingExpired>(view!.Resolution);
     }
 
@@ -121,13 +121,13 @@ public class LocalLedgersTests
         {
             foreach (var asOf in new[] { new AsOf(heights[i].Height, null), new AsOf(null, heights[i].Timestamp) })
             {
-                var view = await server.AskAsync(Bank, new FindAccount(AccountId.Parse("a"), asOf), default);
+                var view = await server.RunAsync(Bank, new FindAccount(AccountId.Parse("a"), asOf), default);
                 Assert.Equal((UInt128)(10 * (i + 1)), view!.Account.Totals.CreditsPosted.Value);
                 Assert.Equal(heights[i].Height, view.Seen.Height);
             }
         }
 
-        Assert.Null(await server.AskAsync(Bank, new FindAccount(AccountId.Parse("a"), new AsOf(1, null)), default));
+        Assert.Null(await server.RunAsync(Bank, new FindAccount(AccountId.Parse("a"), new AsOf(1, null)), default));
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public class LocalLedgersTests
         ulong? before = null;
         do
         {
-            var page = await server.AskAsync(Bank, new ReadStatement(AccountId.Parse("a"), before, 10), default);
+            var page = await server.RunAsync(Bank, new ReadStatement(AccountId.Parse("a"), before, 10), default);
             amounts.AddRange(page!.Lines.Select(l => l.After.CreditsPosted.Value - l.Before.CreditsPosted.Value));
             before = page.Next;
         }
@@ -169,7 +169,7 @@ public class LocalLedgersTests
         Assert.Equal(0, Assert.IsType<CommandResult.Done>(across).Place.Shard);
         Assert.Equal(0, Assert.IsType<CommandResult.Done>(here).Place.Shard);
         Assert.Equal(RefusalCode.TransactionConflict, Assert.IsType<CommandResult.Refused>(there).Why.Code);
-        Assert.NotNull(await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("y")), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("y")), default));
     }
 
     [Theory]

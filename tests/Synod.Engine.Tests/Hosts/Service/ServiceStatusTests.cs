@@ -96,17 +96,17 @@ public class ServiceStatusTests
         // One copy is enough.
         machine.Stores[0].FlipBit(BankShard, new Slot(2), -1);
         machine.Stores[1].FlipBit(BankShard, new Slot(2), -1);
-        Assert.NotNull(await server.AskAsync(Bank, new FindBlock(0, 2), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindBlock(0, 2), default));
         Assert.Empty(server.Warnings);
 
-        var refused = await Assert.ThrowsAsync<UnavailableException>(async () => await server.AskAsync(Bank, new FindBlock(0, 3), default));
+        var refused = await Assert.ThrowsAsync<UnavailableException>(async () => await server.RunAsync(Bank, new FindBlock(0, 3), default));
         Assert.Equal(UnavailableReason.Stopped, refused.Reason);
         Assert.StartsWith("Block 3 of bank/0 is damaged: ", Assert.Single(server.Warnings), StringComparison.Ordinal);
         Assert.Equal(server.Warnings, (await server.StatusAsync(default)).Warnings);
         Assert.Contains(("bank/0", "3", 1), MeasureDamage(server));
 
         // Everything else goes on.
-        Assert.NotNull(await server.AskAsync(Bank, new FindBlock(0, 1), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindBlock(0, 1), default));
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("u", "world", "a", 1)));
         Assert.Null(await server.CheckAsync(default));
     }
@@ -125,7 +125,7 @@ public class ServiceStatusTests
         };
 
         await Assert.ThrowsAsync<UnavailableException>(
-            async () => await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("t"), ReadConsistency.Local), default));
+            async () => await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("t"), ReadConsistency.Local), default));
 
         Assert.Equal(["The index of bank/0 is damaged: A page does not match its checksum."], server.Warnings);
         Assert.Contains(("bank/0", "index", 1), MeasureDamage(server));

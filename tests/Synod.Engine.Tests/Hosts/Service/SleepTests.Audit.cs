@@ -11,9 +11,9 @@ public sealed partial class SleepTests
         var server = await StartWithBankAsync();
         await Simulated.AdvanceAsync(Asleep);
 
-        Assert.NotEmpty(await server.AskAsync(Bank, new ListVerifierKeys(), default));
-        Assert.NotNull(await server.AskAsync(Bank, new FindCheckpoint(0), default));
-        Assert.NotNull(await server.AskAsync(Bank, new FindBlock(0, 1), default));
+        Assert.NotEmpty(await server.RunAsync(Bank, new ListVerifierKeys(), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindCheckpoint(0), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindBlock(0, 1), default));
         await Simulated.AdvanceAsync(After / 3);
 
         Assert.Equal("synod/0 oldest/0", Awake(server));

@@ -97,7 +97,7 @@ public sealed partial class SleepTests
     public async Task An_awake_ledger_stores_its_lost_alarm_again()
     {
         var server = await StartWithBankAsync();
-        var reading = server.AskAsync(Bank, new ReadEvents(new("", EventKinds.All), null, 1, 2 * Poll), default).AsTask();
+        var reading = server.RunAsync(Bank, new ReadEvents(new("", EventKinds.All), null, 1, 2 * Poll), default).AsTask();
         await Simulated.AdvanceAsync(Asleep);
 
         await LoseAlarmsOfBankAsync();

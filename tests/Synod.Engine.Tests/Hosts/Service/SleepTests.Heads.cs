@@ -20,7 +20,7 @@ public sealed partial class SleepTests
         await CrashAsync();
         server = await StartAsync();
 
-        var heads = await server.AddChangedHeadsAsync(await server.ReadRecentHeadsAsync(default), since, default);
+        var heads = await server.RunAsync(new AddChangedHeads(await server.RunAsync(new ReadRecentHeads(), default), since), default);
 
         Assert.Equal(KeyValuePair.Create(BankShard, 4ul), Assert.Single(heads.Since(since).Heights));
         Assert.Equal((hash, true), (heads.Since(since).Hashes[BankShard], heads.HasAllChanges));
@@ -43,7 +43,7 @@ public sealed partial class SleepTests
             store.Alarms.IsDamageTaken = isTaken;
         }
 
-        var heads = await server.AddChangedHeadsAsync(await server.ReadRecentHeadsAsync(default), since, default);
+        var heads = await server.RunAsync(new AddChangedHeads(await server.RunAsync(new ReadRecentHeads(), default), since), default);
 
         Assert.Equal((false, 3ul), (heads.HasAllChanges, heads.AsChanges().Heights[BankShard]));
         Assert.Equal(!isTaken, server.Troubles.Any(one => one.Text.StartsWith("A change row is damaged.", StringComparison.Ordinal)));
@@ -70,11 +70,12 @@ public sealed partial class SleepTests
 
         async Task<List<ulong>> ReadHeightsAsync()
         {
-            var recent = await server.ReadRecentHeadsAsync(default);
+            var recent = await server.RunAsync(new ReadRecentHeads(), default);
             ShardHeads[] lists =
             [
-                await server.ReadHeadsAsync(default), await server.AddStoredHeadAsync(recent, Bank, default),
-                await server.AddChangedHeadsAsync(recent, since, default), await server.ReadHeadPageAsync(null, 5, default),
+                await server.ReadHeadsAsync(default), await server.RunAsync(new AddStoredHead(recent, Bank), default),
+                await server.RunAsync(new AddChangedHeads(recent, since), default),
+                await server.RunAsync(new ReadHeadPage(null, 5), default),
             ];
             return [.. lists.SelectMany(list => list.Since(null).Heights).Where(head => head.Key == BankShard).Select(head => head.Value)];
         }

@@ -112,8 +112,8 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
         await CrashAsync();
         server = await StartAsync();
 
-        var (first, next) = (await server.ReadHeadPageAsync(null, 3, default)).Page(null, 2);
-        var (second, end) = (await server.ReadHeadPageAsync(next, 3, default)).Page(next, 2);
+        var (first, next) = (await server.RunAsync(new ReadHeadPage(null, 3), default)).Page(null, 2);
+        var (second, end) = (await server.RunAsync(new ReadHeadPage(next, 3), default)).Page(next, 2);
 
         Assert.Equal(["bank", "oldest", "synod", "zoo"], first.Led.Concat(second.Led).Select(led => led.Key.Ledger.Value));
         Assert.Equal((null, true), (end, second.Sleeps));
@@ -230,7 +230,7 @@ public sealed partial class SleepTests : IAsyncLifetime, IAsyncDisposable
     public async Task A_waiting_reader_keeps_its_ledger_awake()
     {
         var server = await StartWithBankAsync();
-        var reading = server.AskAsync(Bank, new ReadEvents(new("", EventKinds.All), null, 1, 5 * After), default).AsTask();
+        var reading = server.RunAsync(Bank, new ReadEvents(new("", EventKinds.All), null, 1, 5 * After), default).AsTask();
 
         await Simulated.AdvanceAsync(4 * After);
 

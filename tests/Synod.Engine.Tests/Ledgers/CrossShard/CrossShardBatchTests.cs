@@ -179,14 +179,14 @@ public class CrossShardBatchTests
             Pay("dated", null, (On(0, 0), On(1, 1), 5)) with { Reference = reference, EffectiveAt = date },
             Pay("now", null, (On(0, 0), On(1, 2), 70)));
 
-        var past = await bank.Ledger.AskAsync(new ReadPast([On(0, 0), On(1, 1), On(1, 2)], new Past(new Timestamp(1_001), [])), default);
+        var past = await bank.Ledger.RunAsync(new ReadPast([On(0, 0), On(1, 1), On(1, 2)], new Past(new Timestamp(1_001), [])), default);
 
         Assert.Equal([-5, 5, 0], past.Accounts.Select(view => (int)view!.Account.Totals.Balance(NormalSide.Credit)));
         Assert.Equal(["dated"], await FindAsync(new TransactionFilter { Reference = reference }));
         Assert.Equal(["now"], await FindAsync(new TransactionFilter { Account = On(1, 2) }));
 
         async Task<IEnumerable<string>> FindAsync(TransactionFilter filter) =>
-            (await bank.Ledger.AskAsync(new ListTransactions(filter, null, 10), default)).Transactions.Select(t => t.Creation.Id.Value);
+            (await bank.Ledger.RunAsync(new ListTransactions(filter, null, 10), default)).Transactions.Select(t => t.Creation.Id.Value);
     }
 
     private static async Task<IReadOnlyList<CommandResult>> SubmitAsync(ShardedBank bank, params SubmitTransaction[] transactions) =>

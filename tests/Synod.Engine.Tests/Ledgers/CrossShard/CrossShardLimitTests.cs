@@ -135,11 +135,11 @@ public class CrossShardLimitTests
     {
         await using var bank = await StartLimitedAsync();
         await bank.SubmitAsync(Pay("t", null, (Agent, Near, 100)));
-        var before = (await bank.Ledger.AskAsync(new FindAccount(Agent), default))!;
+        var before = (await bank.Ledger.RunAsync(new FindAccount(Agent), default))!;
 
         await bank.Time.AdvanceAsync(TimeSpan.FromHours(12) + TimeSpan.FromSeconds(1));
 
-        var after = (await bank.Ledger.AskAsync(new FindAccount(Agent), default))!;
+        var after = (await bank.Ledger.RunAsync(new FindAccount(Agent), default))!;
         Assert.Equal(before.Seen, after.Seen);
         Assert.Equal("100 2026-02-01, 0 2026-02-02", string.Join(", ", new[] { before, after }
             .Select(view => $"{view.DebitLimits[0].Used} {view.DebitLimits[0].ResetsAt.ToString()[..10]}")));
@@ -228,7 +228,7 @@ public class CrossShardLimitTests
         await using var bank = await StartAsync(timeZone: "Mars/Olympus_Mons");
         var list = new ListAccounts(new AccountFilter("", null), null, 10, LimitUsedPercent: 0);
 
-        var failure = await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.AskAsync(list, default));
+        var failure = await Assert.ThrowsAsync<UnavailableException>(async () => await bank.Ledger.RunAsync(list, default));
 
         Assert.Equal(UnavailableReason.Clock, failure.Reason);
     }
@@ -243,7 +243,7 @@ public class CrossShardLimitTests
     // The used amount in each warning so far.
     private static async Task<string[]> WarningsAsync(ShardedBank bank)
     {
-        var page = await bank.Ledger.AskAsync(new ReadEvents(new EventFilter("", EventKinds.LimitWarning), [], 100), default);
+        var page = await bank.Ledger.RunAsync(new ReadEvents(new EventFilter("", EventKinds.LimitWarning), [], 100), default);
         return [.. page.Events.Select(happened => ((LimitWarned)happened.Entry).Limit.Used.ToString())];
     }
 
@@ -268,5 +268,5 @@ public class CrossShardLimitTests
     }
 
     private static async Task<string> UsedAsync(ShardedBank bank) =>
-        Assert.Single((await bank.Ledger.AskAsync(new FindAccount(Agent), default))!.DebitLimits).Used.ToString();
+        Assert.Single((await bank.Ledger.RunAsync(new FindAccount(Agent), default))!.DebitLimits).Used.ToString();
 }

@@ -77,8 +77,8 @@ public class CrossShardReplacementTests
 
         var list = new ListAccounts(new(Hotel.Value, null), null, 1);
         var hotel = isList
-            ? (await bank.Ledger.AskAsync(list, default)).Accounts[0].Account
-            : (await bank.Ledger.AskAsync(new FindAccount(Hotel), default))!.Account;
+            ? (await bank.Ledger.RunAsync(list, default)).Accounts[0].Account
+            : (await bank.Ledger.RunAsync(new FindAccount(Hotel), default))!.Account;
 
         Assert.Equal(new Amount(30), hotel.Totals.CreditsPending);
     }
@@ -167,7 +167,7 @@ public class CrossShardReplacementTests
         Assert.Equal(RefusalCode.AccountFrozen, await CodeAsync(bank, back));
         Assert.Null(await CodeAsync(bank, back with { PastFreeze = true }));
 
-        var hotel = (await bank.Ledger.AskAsync(new FindAccount(Hotel), default))!.Account;
+        var hotel = (await bank.Ledger.RunAsync(new FindAccount(Hotel), default))!.Account;
         Assert.Equal((AccountStatus.Frozen, 3, "0"), (hotel.Status, hotel.Revision, await bank.BalanceAsync(Hotel)));
     }
 
@@ -180,7 +180,7 @@ public class CrossShardReplacementTests
     // All that is posted or reserved on each account, by one strong read.
     private static async Task<string> AmountsAsync(ShardedBank bank) => string.Join(
         ' ',
-        from view in await bank.Ledger.AskAsync(new ReadAccounts([Guest, Hotel, Tax]), default)
+        from view in await bank.Ledger.RunAsync(new ReadAccounts([Guest, Hotel, Tax]), default)
         let totals = view!.Account.Totals
         select totals.DebitsPosted.Value + totals.DebitsPending.Value + totals.CreditsPosted.Value + totals.CreditsPending.Value);
 }

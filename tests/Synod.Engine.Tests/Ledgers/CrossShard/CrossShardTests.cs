@@ -51,7 +51,7 @@ public class CrossShardTests
     {
         await using var bank = await StartAsync();
         await bank.SubmitAsync(Pay("p", Pending, (On(0, 0), On(1, 1), 100), (On(1, 0), On(2, 1), 50)));
-        var view = (await bank.Ledger.AskAsync(new FindAccount(On(1, 1)), default))!;
+        var view = (await bank.Ledger.RunAsync(new FindAccount(On(1, 1)), default))!;
         Assert.Equal((0u, 100u), (view.Account.Totals.CreditsPosted.Value, view.Account.Totals.CreditsPending.Value));
         Assert.Equal(2, (await bank.HoldsAsync()).Count);
 
@@ -102,7 +102,7 @@ public class CrossShardTests
 
         // A strong read first settles the holds that are decided.
         await bank.BalanceAsync(On(1, 1));
-        var statement = (await bank.Ledger.AskAsync(new ReadStatement(On(1, 1), null, 10), default))!;
+        var statement = (await bank.Ledger.RunAsync(new ReadStatement(On(1, 1), null, 10), default))!;
         var commits = statement.Lines.Select(line => (HoldCommitted)line.Entry)
             .ToDictionary(entry => entry.Id.Value, entry => entry.EffectiveAt);
 
@@ -223,7 +223,7 @@ public class CrossShardTests
         bank.Shards[0].Before = command => command is DecideTransaction or AbortTransaction ? Lost : Task.CompletedTask;
         Assert.IsType<CommandResult.Failed>(await bank.SubmitAsync(Pay("lost", null, (On(0, 0), On(1, 1), 7))));
 
-        var view = await bank.Ledger.AskAsync(new FindAccount(On(1, 1)), default);
+        var view = await bank.Ledger.RunAsync(new FindAccount(On(1, 1)), default);
 
         Assert.Equal(100u, view!.Account.Totals.CreditsPosted.Value);
         Assert.Equal(TransactionId.Parse("lost"), Assert.Single(view.Holds).Id);
@@ -368,7 +368,7 @@ public class CrossShardTests
 
         for (var i = 0; i < 30; i++)
         {
-            var views = await bank.Ledger.AskAsync(new ReadAccounts(accounts), default);
+            var views = await bank.Ledger.RunAsync(new ReadAccounts(accounts), default);
             var (paid, first, second) = (
                 views[0]!.Account.Totals.DebitsPosted.Value, views[1]!.Account.Totals.CreditsPosted.Value,
                 views[2]!.Account.Totals.CreditsPosted.Value);
@@ -389,7 +389,7 @@ public class CrossShardTests
             Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("t", null, (On(1, 0), On(1, 1), 5))));
         };
 
-        var views = await bank.Ledger.AskAsync(new ReadAccounts([On(1, 1), On(1, 0), On(1, 3)]), default);
+        var views = await bank.Ledger.RunAsync(new ReadAccounts([On(1, 1), On(1, 0), On(1, 3)]), default);
 
         Assert.Equal([5, 0, 0], views.Select(v => (int)v!.Account.Totals.CreditsPosted.Value));
         Assert.Single(views.Select(v => v!.Seen).Distinct());

@@ -27,7 +27,7 @@ public class GatheringTests
         Assert.Equal([8], groups);
         foreach (var (payment, done) in payments.Zip(results.Cast<CommandResult.Done>()))
         {
-            var stored = (await bank.Ledger.AskAsync(new FindTransaction(payment.Id, ReadConsistency.Strong), default))!;
+            var stored = (await bank.Ledger.RunAsync(new FindTransaction(payment.Id, ReadConsistency.Strong), default))!;
             Assert.Equal((false, stored.Creation, payment.Metadata), (done.IsRepeat, done.Transaction!.Creation, stored.Metadata));
 
             // A repeat in a batch is not gathered, and would be a conflict if the group had changed any field.

@@ -97,7 +97,7 @@ public class LegRuleTests
 
         Assert.Equal("new", Say(await bank.SubmitAsync(refund)));
 
-        Assert.Equal(new Amount(30), Assert.Single((await bank.Ledger.AskAsync(new FindAccount(Bob), default))!.DebitLimits).Used);
+        Assert.Equal(new Amount(30), Assert.Single((await bank.Ledger.RunAsync(new FindAccount(Bob), default))!.DebitLimits).Used);
     }
 
     // The clock moves, since the router pauses before it checks what it has told the other shards.

@@ -46,7 +46,7 @@ public class MixedBatchTests
             results.AddRange(batch.Zip(answers, (line, answer) => $"{NameOf(line)}: {ShardedBank.Say(answer)}"));
         }
 
-        var accounts = await server.AskAsync(Machine.Bank, new ReadAccounts([.. MixedBatches.Openings.Select(open => open.Id)]), default);
+        var accounts = await server.RunAsync(Machine.Bank, new ReadAccounts([.. MixedBatches.Openings.Select(open => open.Id)]), default);
         var blocks = server.Shards.Where(shard => shard.Key.Ledger == Machine.Bank).Sum(shard => (long)shard.Read(state => state.Height));
         return (results, [.. accounts.Select(view => view!.Account.Totals)], blocks);
     }

@@ -95,7 +95,7 @@ public class PendingLegTests
     {
         await using var bank = await StartMarkedAsync();
 
-        var view = await bank.Ledger.AskAsync(new FindAccount(Seller, null, ReadConsistency.Local), default);
+        var view = await bank.Ledger.RunAsync(new FindAccount(Seller, null, ReadConsistency.Local), default);
 
         Assert.Equal((Amount.Zero, (UInt128)6_000), (view!.Account.Totals.CreditsPending, view.SumHeld().Credits));
     }
@@ -223,7 +223,7 @@ public class PendingLegTests
         await bank.SubmitAsync(Pay("other", default(PendingTerms), (Buyers[0], On(1, 2), 7)));
         bank.Shards[2].BeforeOperation = _ => throw new UnavailableException(UnavailableReason.NoQuorum, "It is cut off.");
 
-        var view = await bank.Ledger.AskAsync(new FindAccount(On(1, 2)), default);
+        var view = await bank.Ledger.RunAsync(new FindAccount(On(1, 2)), default);
 
         Assert.Equal(new Amount(7), view!.Account.Totals.CreditsPending);
         await Assert.ThrowsAsync<UnavailableException>(() => TotalsAsync(bank));
@@ -336,23 +336,23 @@ public class PendingLegTests
                 Assert.Equal((0, 6_000), await TotalsAsync(bank));
                 break;
             case "accounts":
-                var views = await ledger.AskAsync(new ReadAccounts([Seller, Buyers[0]]), default);
+                var views = await ledger.RunAsync(new ReadAccounts([Seller, Buyers[0]]), default);
                 Assert.Equal(pending, views[0]!.Account.Totals.CreditsPending);
                 break;
             case "list":
-                var list = await ledger.AskAsync(new ListAccounts(new AccountFilter("", null), null, 100), default);
+                var list = await ledger.RunAsync(new ListAccounts(new AccountFilter("", null), null, 100), default);
                 var listed = list.Accounts.Single(one => one.Account.Id == Seller);
                 Assert.Equal((pending, default), (listed.Account.Totals.CreditsPending, listed.SumHeld()));
                 break;
             case "statement":
-                Assert.Empty((await ledger.AskAsync(new ReadStatement(Seller, null, 10), default))!.Lines);
+                Assert.Empty((await ledger.RunAsync(new ReadStatement(Seller, null, 10), default))!.Lines);
                 break;
             case "sums":
-                Assert.Equal(0, Assert.Single(await ledger.AskAsync(new SumAccounts(new SumFilter("", 0, null, null)), default)).Balance);
+                Assert.Equal(0, Assert.Single(await ledger.RunAsync(new SumAccounts(new SumFilter("", 0, null, null)), default)).Balance);
                 break;
             case "past":
                 var past = new Past(Timestamp.From(Simulated.Time.GetUtcNow()), []);
-                Assert.Single((await ledger.AskAsync(new ReadPast([Seller], past), default)).Accounts);
+                Assert.Single((await ledger.RunAsync(new ReadPast([Seller], past), default)).Accounts);
                 break;
             case "refusal":
                 Assert.Equal(nameof(RefusalCode.InsufficientFunds), Say(await bank.SubmitAsync(Pay("out", null, (Seller, On(1, 2), 1)))));
@@ -424,7 +424,7 @@ public class PendingLegTests
 
     private static async Task<(int Posted, int Pending)> TotalsAsync(ShardedBank bank)
     {
-        var totals = (await bank.Ledger.AskAsync(new FindAccount(Seller), default))!.Account.Totals;
+        var totals = (await bank.Ledger.RunAsync(new FindAccount(Seller), default))!.Account.Totals;
         return ((int)totals.CreditsPosted.Value, (int)totals.CreditsPending.Value);
     }
 

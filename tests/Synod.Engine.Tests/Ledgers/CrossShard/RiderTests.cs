@@ -40,7 +40,7 @@ public class RiderTests
         bank.Shards[0].BeforeDecisions = () => throw new InvalidOperationException("The home was asked.");
         Assert.Single(await bank.HoldsAsync());
 
-        var statement = await bank.Ledger.AskAsync(new ReadStatement(On(1, 1), null, 10), default);
+        var statement = await bank.Ledger.RunAsync(new ReadStatement(On(1, 1), null, 10), default);
 
         Assert.IsType<HoldCommitted>(Assert.Single(statement!.Lines).Entry);
         Assert.Equal("100", await bank.BalanceAsync(On(1, 1)));

@@ -157,5 +157,5 @@ public class SumInstantTests
         Overdraft.None);
 
     private static Task<IReadOnlyList<AccountSum>> SumAsync(ShardedBank bank, SumFilter filter) =>
-        bank.Ledger.AskAsync(new SumAccounts(filter), default).AsTask();
+        bank.Ledger.RunAsync(new SumAccounts(filter), default).AsTask();
 }

@@ -33,12 +33,12 @@ public class UnrecordedLegTests
     {
         await using var bank = await StartWithDecisionsAsync();
         var question = new SumAccounts(new SumFilter("", 1));
-        var before = await bank.Ledger.AskAsync(question, default);
+        var before = await bank.Ledger.RunAsync(question, default);
 
         bank.Shards[1].Before = _ => Task.CompletedTask;
 
         Assert.Equal(4_321 - 7, before.Single(sum => sum.Group == Seller.Value).Balance);
-        Assert.Equal(before, await bank.Ledger.AskAsync(question, default));
+        Assert.Equal(before, await bank.Ledger.RunAsync(question, default));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public class UnrecordedLegTests
             _ => Pay("t", null, (On(0, 1), Seller, 1)),
         });
 
-        var view = (await bank.Ledger.AskAsync(new FindAccount(Seller), default))!;
+        var view = (await bank.Ledger.RunAsync(new FindAccount(Seller), default))!;
         Assert.Equal(new Totals(Amount.Zero, new(posted), Amount.Zero, new(pending)), view.Account.Totals);
         Assert.Equal(default, view.SumHeld());
     }
@@ -144,9 +144,9 @@ public class UnrecordedLegTests
 
     private static async Task<Totals> ReadAsync(ShardedBank bank, string request) => request switch
     {
-        "account" => (await bank.Ledger.AskAsync(new FindAccount(Seller), default))!.Account.Totals,
-        "accounts" => (await bank.Ledger.AskAsync(new ReadAccounts([Seller, On(0, 0)]), default))[0]!.Account.Totals,
-        _ => (await bank.Ledger.AskAsync(new ListAccounts(new AccountFilter("", null), null, 100), default))
+        "account" => (await bank.Ledger.RunAsync(new FindAccount(Seller), default))!.Account.Totals,
+        "accounts" => (await bank.Ledger.RunAsync(new ReadAccounts([Seller, On(0, 0)]), default))[0]!.Account.Totals,
+        _ => (await bank.Ledger.RunAsync(new ListAccounts(new AccountFilter("", null), null, 100), default))
             .Accounts.Single(listed => listed.Account.Id == Seller).Account.Totals,
     };
 }

@@ -67,7 +67,7 @@ public class LargeBatchTests
 
         await Assert.ThrowsAsync<ArgumentException>(() => bank.Ledger.SubmitAsync(runs, default).AsTask());
 
-        Assert.Empty((await bank.Ledger.AskAsync(new ListTransactions(new(), null, 1), default)).Transactions);
+        Assert.Empty((await bank.Ledger.RunAsync(new ListTransactions(new(), null, 1), default)).Transactions);
     }
 
     /// <summary>Makes transactions with a footprint of 352 kB each, and returns their ids.</summary>

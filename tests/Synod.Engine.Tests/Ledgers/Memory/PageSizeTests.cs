@@ -19,12 +19,12 @@ public class PageSizeTests
 
         await AssertPagesAsync<ChainPlace?>(newestFirst, async after =>
         {
-            var page = await bank.Ledger.AskAsync(new ListTransactions(new(), after, Limit), default);
+            var page = await bank.Ledger.RunAsync(new ListTransactions(new(), after, Limit), default);
             return (page.Transactions.Select(view => view.Creation.Id.Value), page.Next);
         });
         await AssertPagesAsync<IReadOnlyList<ulong>>(ids, async from =>
         {
-            var page = await bank.Ledger.AskAsync(new ReadEvents(new EventFilter("", EventKinds.Posted), from ?? [], Limit), default);
+            var page = await bank.Ledger.RunAsync(new ReadEvents(new EventFilter("", EventKinds.Posted), from ?? [], Limit), default);
             return (EventBank.IdsOf(page), page.IsAtEnd ? null : page.Next);
         });
         var statement = new ReadStatement(AccountId.Parse(LargeBatchTests.Payer), null, Limit);
@@ -32,7 +32,7 @@ public class PageSizeTests
         {
             await AssertPagesAsync<ulong?>(question.IsOldestFirst ? ids : newestFirst, async place =>
             {
-                var page = await bank.Ledger.AskAsync(question with { Place = place }, default);
+                var page = await bank.Ledger.RunAsync(question with { Place = place }, default);
                 return (page!.Lines.Select(line => line.Entry).OfType<TransactionEntry>().Select(entry => entry.Id.Value), page.Next);
             });
         }
@@ -54,11 +54,11 @@ public class PageSizeTests
 
         await AssertPagesAsync<AccountId?>(ids, async after =>
         {
-            var page = await bank.Ledger.AskAsync(new ListAccounts(new("", null) { Text = "xxx" }, after, Limit), default);
+            var page = await bank.Ledger.RunAsync(new ListAccounts(new("", null) { Text = "xxx" }, after, Limit), default);
             return (page.Accounts.Select(listed => listed.Account.Id.Value), page.Next);
         });
-        var journal = await bank.Ledger.AskAsync(new ReadJournal(default, null, Limit), default);
-        var rest = await bank.Ledger.AskAsync(new ReadJournal(default, journal.Next, Limit), default);
+        var journal = await bank.Ledger.RunAsync(new ReadJournal(default, null, Limit), default);
+        var rest = await bank.Ledger.RunAsync(new ReadJournal(default, journal.Next, Limit), default);
         Assert.Equal(ids[..300], journal.Entries.Concat(rest.Entries).Select(entry => entry.Id.Value).Order(StringComparer.Ordinal));
     }
 

@@ -238,7 +238,7 @@ public sealed class StateMemoryTests
         var stopped = await Assert.ThrowsAsync<UnavailableException>(() => follower.BalanceAsync("a", ReadConsistency.Local));
         Assert.Contains("'bank' does not fit", stopped.Message, StringComparison.Ordinal);
         Assert.InRange(follower.StateMemory.Share, 0, 0.1);
-        Assert.Null(await follower.AskAsync(Other, new FindAccount(AccountId.Parse("a"), Consistency: ReadConsistency.Local), default));
+        Assert.Null(await follower.RunAsync(Other, new FindAccount(AccountId.Parse("a"), Consistency: ReadConsistency.Local), default));
         await Assert.ThrowsAsync<UnavailableException>(follower.ListCopiedAsync);
         await follower.EndAsync();
     }

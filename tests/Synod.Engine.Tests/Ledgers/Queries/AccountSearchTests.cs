@@ -17,7 +17,7 @@ public class AccountSearchTests
         }
 
         var search = new ListAccounts(new AccountFilter("", null) { Text = "lovelace" }, null, 10);
-        var (first, second) = (await server.AskAsync(Machine.Bank, search, default), await server.AskAsync(Machine.Bank, search, default));
+        var (first, second) = (await server.RunAsync(Machine.Bank, search, default), await server.RunAsync(Machine.Bank, search, default));
 
         Assert.Equal((0, "09999"), (first.Accounts.Count, first.Next?.Value));
         Assert.Equal(("10050", null), (Assert.Single(second.Accounts).Account.Id.Value, second.Next?.Value));
@@ -42,7 +42,7 @@ public class AccountSearchTests
             var (found, page) = (new List<AccountId>(), new AccountList([], null));
             do
             {
-                page = await server.AskAsync(Machine.Bank, new ListAccounts(new("", null) { Text = text }, page.Next, limit), default);
+                page = await server.RunAsync(Machine.Bank, new ListAccounts(new("", null) { Text = text }, page.Next, limit), default);
                 found.AddRange(page.Accounts.Select(listed => listed.Account.Id));
             }
             while (page.Next is not null);

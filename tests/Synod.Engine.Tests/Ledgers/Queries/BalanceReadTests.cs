@@ -22,7 +22,7 @@ public class BalanceReadTests
         var reads = 0;
         machine.Index.AfterRead = _ => reads++;
 
-        var history = await server.AskAsync(Bank, new ReadBalanceHistory(Ada, false, default, 1_000, LedgerCalendar.Utc), default);
+        var history = await server.RunAsync(Bank, new ReadBalanceHistory(Ada, false, default, 1_000, LedgerCalendar.Utc), default);
 
         Assert.Equal(Enumerable.Range(1, 365).Reverse(), history!.Steps.Select(step => (int)step.Totals.Closing.CreditsPosted.Value));
         Assert.InRange(reads, 1, 40);
@@ -43,14 +43,14 @@ public class BalanceReadTests
             machine.Time.Advance(TimeSpan.FromHours(random.Next(3) * random.Next(60)));
             var earlier = new Timestamp(Timestamp.From(machine.Time.GetUtcNow()).Microseconds - (random.Next(200) * Day));
             await server.SubmitOneAsync(Pay($"t-{i}", "world", "a", 1) with { EffectiveAt = random.Next(3) == 0 ? earlier : null });
-            await server.AskAsync(Bank, new FindAccount(Ada), default);
+            await server.RunAsync(Bank, new FindAccount(Ada), default);
         }
 
         var format = isByMonth ? "yyyy-MM" : "yyyy-MM-dd";
         var now = Timestamp.From(machine.Time.GetUtcNow()).Microseconds;
         foreach (var dates in new DateRange[] { default, new(new(now - (100 * Day) - 1), new(now - (9 * Day))) })
         {
-            var statement = await server.AskAsync(Bank, new ReadStatement(Ada, null, 100, Dates: dates), default);
+            var statement = await server.RunAsync(Bank, new ReadStatement(Ada, null, 100, Dates: dates), default);
             var expected = statement!.Lines
                 .GroupBy(line => line.Entry.EffectiveAt.ToDateTimeOffset().ToString(format, CultureInfo.InvariantCulture))
                 .Select(lines => new BalanceStep(lines.Key, new StatementPeriod(lines.Last().Before, lines.First().After)));
@@ -59,7 +59,7 @@ public class BalanceReadTests
             do
             {
                 var read = new ReadBalanceHistory(Ada, isByMonth, dates, limit, LedgerCalendar.Utc, page?.Next, page?.Height);
-                page = await server.AskAsync(Bank, read, default);
+                page = await server.RunAsync(Bank, read, default);
                 steps.AddRange(page!.Steps);
             }
             while (page.Next is not null);
@@ -79,12 +79,12 @@ public class BalanceReadTests
         machine.Index.AfterRead = reads.Add;
 
         var posted = new EventFilter("", EventKinds.Posted);
-        var all = await server.AskAsync(Bank, new ReadEvents(posted.WithBalances(true, null), [], 1_000), default);
+        var all = await server.RunAsync(Bank, new ReadEvents(posted.WithBalances(true, null), [], 1_000), default);
         Assert.Equal(Enumerable.Range(1, 1_000), all.Events.Select(happened => -(int)happened.Balances![0].Balance));
         Assert.Equal([2_000], reads);
 
         reads.Clear();
-        var alerts = await server.AskAsync(Bank, new ReadEvents(posted.WithBalances(true, 100) with { Prefix = "a" }, [], 1_000), default);
+        var alerts = await server.RunAsync(Bank, new ReadEvents(posted.WithBalances(true, 100) with { Prefix = "a" }, [], 1_000), default);
         Assert.Equal([-397, 100], Assert.Single(alerts.Events).Balances!.Select(change => (int)change.Balance));
         Assert.Equal([250, 4], reads);
     }
@@ -106,16 +106,16 @@ public class BalanceReadTests
         }
 
         // A sum waits until all legs are posted.
-        await server.AskAsync(Bank, new SumAccounts(new SumFilter()), default);
+        await server.RunAsync(Bank, new SumAccounts(new SumFilter()), default);
         var lines = new List<(EntryPlace Place, (AccountId, BigInteger, BigInteger) Change)>();
         foreach (var account in (await PlainLedger.ScanAsync(server, Bank)).Accounts)
         {
-            var statement = await server.AskAsync(Bank, new ReadStatement(account.Id, null, 1_000), default);
+            var statement = await server.RunAsync(Bank, new ReadStatement(account.Id, null, 1_000), default);
             lines.AddRange(statement!.Lines.Select(
                 line => (line.Place, (account.Id, line.Before.Balance(account.NormalSide), line.After.Balance(account.NormalSide)))));
         }
 
-        var page = await server.AskAsync(Bank, new ReadEvents(new EventFilter("", kinds).WithBalances(true, null), [], 1_000), default);
+        var page = await server.RunAsync(Bank, new ReadEvents(new EventFilter("", kinds).WithBalances(true, null), [], 1_000), default);
 
         Assert.Contains(page.Events, happened => happened.Balances!.Count > 0);
         Assert.All(page.Events, happened => Assert.Equal(

@@ -33,7 +33,7 @@ public class EventPageCostTests
             read += (answer as ShardEvents)?.Events.Count ?? 0;
             return answer;
         });
-        var page = await bank.Ledger.AskAsync(new ReadEvents(new EventFilter("", EventKinds.Posted), [], Limit), default);
+        var page = await bank.Ledger.RunAsync(new ReadEvents(new EventFilter("", EventKinds.Posted), [], Limit), default);
 
         Assert.Equal(ids.Take(Limit), page.Events.Select(happened => happened.Creation!.Id.Value));
         Assert.InRange(read, Limit, 3 * Limit / 2);

@@ -27,15 +27,15 @@ public class HistoryReadTests
         await CountAsync(new ReadEvents(new("", EventKinds.All), [], 300), page => page.Events.Count == 300, most: 5);
         await CountAsync(new ReadBlocks(0, 1), page => BlockPage.Decode(page!.Value).Count == 256, most: 5);
 
-        async Task CountAsync<T>(ILedgerQuestion<T> question, Func<T, bool> isRight, int most)
+        async Task CountAsync<T>(ILedgerQuery<T> question, Func<T, bool> isRight, int most)
         {
             var reads = NoteReads(machine);
-            Assert.True(isRight(await server.AskAsync(Bank, question, default)), question.Kind);
+            Assert.True(isRight(await server.RunAsync(Bank, question, default)), question.Kind);
             Assert.InRange(reads.Count, 1, most);
 
             reads.Clear();
             machine.Time.Advance(TimeSpan.FromSeconds(59));
-            Assert.True(isRight(await server.AskAsync(Bank, question, default)), question.Kind);
+            Assert.True(isRight(await server.RunAsync(Bank, question, default)), question.Kind);
             Assert.Empty(reads);
             machine.Time.Advance(TimeSpan.FromSeconds(1));
         }
@@ -52,7 +52,7 @@ public class HistoryReadTests
 
         foreach (var height in Enumerable.Range(0, 100).Select(i => (ulong)(first + (i * step))))
         {
-            var block = await server.AskAsync(Bank, new FindBlock(0, height), default);
+            var block = await server.RunAsync(Bank, new FindBlock(0, height), default);
             Assert.Equal(height, BlockCodec.Decode(block!.Value).Header.Height);
         }
 
@@ -68,7 +68,7 @@ public class HistoryReadTests
         var reads = NoteReads(machine, () => answer.Task);
         using var leave = new CancellationTokenSource();
 
-        var reading = server.AskAsync(Bank, new ReadStatement(AccountId.Parse("b"), null, 50), leave.Token).AsTask();
+        var reading = server.RunAsync(Bank, new ReadStatement(AccountId.Parse("b"), null, 50), leave.Token).AsTask();
         await Simulated.RunUntilIdleAsync();
         Assert.Equal(32, reads.Count);
         leave.Cancel();
@@ -77,7 +77,7 @@ public class HistoryReadTests
         await Simulated.RunUntilIdleAsync();
 
         // The reads that were in flight serve the next caller.
-        var page = await server.AskAsync(Bank, new ReadStatement(AccountId.Parse("b"), null, 31, IsOldestFirst: true), default);
+        var page = await server.RunAsync(Bank, new ReadStatement(AccountId.Parse("b"), null, 31, IsOldestFirst: true), default);
         Assert.Equal(31, page!.Lines.Count);
         Assert.Equal(32, reads.Count);
     }
@@ -89,16 +89,16 @@ public class HistoryReadTests
         var server = await PayAsync(machine, 10);
         var (read, answer) = (new TaskCompletionSource(), new TaskCompletionSource());
         var id = TransactionId.Parse("t5");
-        Assert.NotNull((await server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        Assert.NotNull((await server.RunAsync(Bank, new FindTransaction(id), default))!.Metadata);
         NoteReads(machine, () => read.TrySetResult() ? answer.Task : Task.CompletedTask);
 
-        var listing = server.AskAsync(Bank, new ListTransactions(new(), null, 10), default).AsTask();
+        var listing = server.RunAsync(Bank, new ListTransactions(new(), null, 10), default).AsTask();
         await read.Task;
         await server.EraseMetadataAsync(Bank, new MetadataOwner(id), default);
         answer.SetResult();
 
         Assert.Equal(id, Assert.Single((await listing).Transactions, view => view.Metadata is null).Creation.Id);
-        Assert.Null((await server.AskAsync(Bank, new FindTransaction(id), default))!.Metadata);
+        Assert.Null((await server.RunAsync(Bank, new FindTransaction(id), default))!.Metadata);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public class HistoryReadTests
         Assert.Equal(BlockOfFirstPayment + 10UL, Assert.Single(server.Shards.SelectMany(shard => shard.Damage)).Block);
 
         async Task<TransactionView?> FindAsync(int number) =>
-            await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse($"t{number}")), default);
+            await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse($"t{number}")), default);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public class HistoryReadTests
             return Task.FromResult(slots.Count > 10 ? [.. slots.Take(10), slots[0]] : slots);
         };
 
-        var page = await server.AskAsync(Bank, new ReadStatement(AccountId.Parse("world"), null, 30, IsOldestFirst: true), default);
+        var page = await server.RunAsync(Bank, new ReadStatement(AccountId.Parse("world"), null, 30, IsOldestFirst: true), default);
 
         Assert.Equal(IdsOf(30), page!.Lines.Select(line => ((TransactionEntry)line.Entry).Id.Value));
         Assert.Equal([30, 20, 10], limits.Where(limit => limit > 0));
@@ -152,17 +152,17 @@ public class HistoryReadTests
 
         Assert.Equal(IdsOf(300).Reverse(), await JoinAsync(async () =>
         {
-            (var transactions, after) = await server.AskAsync(Bank, new ListTransactions(new(), after, 1_000), default);
+            (var transactions, after) = await server.RunAsync(Bank, new ListTransactions(new(), after, 1_000), default);
             return transactions.Select(view => view.Creation.Id);
         }));
         Assert.Equal(IdsOf(300), await JoinAsync(async () =>
         {
-            (var entries, after, _) = await server.AskAsync(Bank, new ReadJournal(default, after, 1_000), default);
+            (var entries, after, _) = await server.RunAsync(Bank, new ReadJournal(default, after, 1_000), default);
             return entries.Select(entry => entry.Id);
         }));
         Assert.Equal(IdsOf(300), await JoinAsync(async () =>
         {
-            (_, var events, from) = await server.AskAsync(Bank, new ReadEvents(new("", EventKinds.All), from, 1_000), default);
+            (_, var events, from) = await server.RunAsync(Bank, new ReadEvents(new("", EventKinds.All), from, 1_000), default);
             return events.Select(happened => happened.Creation?.Id).OfType<TransactionId>();
         }));
 
@@ -187,7 +187,7 @@ public class HistoryReadTests
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         await server.SubmitAsync(Bank, [.. IdsOf(500).Select(id => Pay(id, "world", "a", 1))], default);
-        var bytes = (await server.AskAsync(Bank, new FindBlock(0, BlockOfFirstPayment), default))!.Value;
+        var bytes = (await server.RunAsync(Bank, new FindBlock(0, BlockOfFirstPayment), default))!.Value;
         var row = await machine.Index.BlockAsync(BankShard, BlockOfFirstPayment, default);
         var block = new ReadBlock(row!, bytes, StoredBlock.Read(bytes));
         var cache = new BlockCache(10 * bytes.Length);

@@ -10,7 +10,7 @@ public class LedgerListTests
     {
         await using var machine = new Machine { Options = new() { DeletionGrace = TimeSpan.Zero } };
         var server = await machine.StartAsync();
-        Assert.Empty(await server.FindLedgersAsync(new ListLedgers(5), default));
+        Assert.Empty(await server.RunAsync(new SearchLedgers(new ListLedgers(5)), default));
         LedgerName[] names = [.. "b-2 a b c-1 b-1 ba z".Split(' ').Select(LedgerName.Parse)];
         foreach (var name in names)
         {
@@ -23,9 +23,9 @@ public class LedgerListTests
         await Simulated.RunUntilIdleAsync();
         var all = await server.Deletions.ListAsync(default);
         Assert.Equal("a b b-1 b-2 ba c-1 z", TextOf(all));
-        Assert.Equal("b-1 b-2", TextOf(await server.FindLedgersAsync(new ListLedgers(2, Prefix: "b"), default)));
-        Assert.Equal("b-1 c-1", TextOf(await server.FindLedgersAsync(new ListLedgers(9, Search: "-1"), default)));
-        Assert.Equal("b", TextOf(await server.FindLedgersAsync(ListLedgers.Named(names[2]), default)));
+        Assert.Equal("b-1 b-2", TextOf(await server.RunAsync(new SearchLedgers(new ListLedgers(2, Prefix: "b")), default)));
+        Assert.Equal("b-1 c-1", TextOf(await server.RunAsync(new SearchLedgers(new ListLedgers(9, Search: "-1")), default)));
+        Assert.Equal("b", TextOf(await server.RunAsync(new SearchLedgers(ListLedgers.Named(names[2])), default)));
 
         foreach (var query in
             from limit in (int[])[1, 2, 9]
@@ -36,7 +36,7 @@ public class LedgerListTests
             from among in (LedgerName[]?[])[null, [], [names[5], names[2], LedgerName.Parse("bb"), names[0], names[5]]]
             select new ListLedgers(limit, after, prefix, search, states, among))
         {
-            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.FindLedgersAsync(query, default))));
+            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.RunAsync(new SearchLedgers(query), default))));
         }
     }
 
@@ -59,7 +59,7 @@ public class LedgerListTests
             from states in (LedgerState[]?[])[null, [LedgerState.Sealed, LedgerState.Ending], [LedgerState.Open]]
             select new ListLedgers(limit, null, prefix, search, states))
         {
-            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.FindLedgersAsync(query, default))));
+            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.RunAsync(new SearchLedgers(query), default))));
         }
 
         var decoded = directory.Read(state => SnapshotCodec.Decode(SnapshotCodec.Encode(state)));

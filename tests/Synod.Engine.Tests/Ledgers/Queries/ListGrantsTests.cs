@@ -66,7 +66,7 @@ public class ListGrantsTests
         GrantPlace? after = null;
         do
         {
-            var page = await server.AskAsync(Bank, new ListGrants(filter, after, limit), default);
+            var page = await server.RunAsync(Bank, new ListGrants(filter, after, limit), default);
             Assert.InRange(page.Grants.Count, 0, limit);
             grants.AddRange(page.Grants.Select(listed => listed.Grant));
             after = page.Next;

@@ -22,7 +22,7 @@ public class ListOverLegsTests
             return answer;
         };
 
-        var page = await bank.Ledger.AskAsync(new ListTransactions(new() { Dates = isByDate ? new(null, null) : null }, null, 20), default);
+        var page = await bank.Ledger.RunAsync(new ListTransactions(new() { Dates = isByDate ? new(null, null) : null }, null, 20), default);
 
         Assert.Equal(Newest(20), page.Transactions.Select(view => view.Creation.Id.Value));
         Assert.InRange(newest - Assert.Single(ends)!.Value.Index, 1UL, 100UL);
@@ -33,7 +33,7 @@ public class ListOverLegsTests
     {
         await using var bank = await StartWithPaymentsAsync(inABatch: Payments);
 
-        var page = await bank.Ledger.AskAsync(new ListTransactions(new(), null, 20), default);
+        var page = await bank.Ledger.RunAsync(new ListTransactions(new(), null, 20), default);
 
         Assert.Equal(Newest(20), page.Transactions.Select(view => view.Creation.Id.Value));
     }
@@ -43,7 +43,7 @@ public class ListOverLegsTests
     {
         await using var bank = await StartWithPaymentsAsync(inABatch: 100);
 
-        var page = await bank.Ledger.AskAsync(new ListTransactions(new() { Search = "t0" }, null, 20), default);
+        var page = await bank.Ledger.RunAsync(new ListTransactions(new() { Search = "t0" }, null, 20), default);
 
         Assert.Equal("t0", Assert.Single(page.Transactions).Creation.Id.Value);
         Assert.Null(page.Next);

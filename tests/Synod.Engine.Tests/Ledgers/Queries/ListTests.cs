@@ -27,13 +27,13 @@ public class ListTests
             await machine.SubmitAsync(server, books.Next(60));
 
             // A sum first: it waits until all legs are posted, and the scan does not.
-            await server.AskAsync(Machine.Bank, new SumAccounts(new SumFilter()), default);
+            await server.RunAsync(Machine.Bank, new SumAccounts(new SumFilter()), default);
             var (plain, now) = (await PlainLedger.ScanAsync(server, Machine.Bank), Timestamp.From(machine.Time.GetUtcNow()));
             for (var i = 0; i < 4; i++)
             {
                 var prefix = books.Prefix;
                 await CheckAccountsAsync(server, plain, new AccountFilter(prefix, books.AnyAsset), limit: 3 + (10 * i));
-                Assert.Equal(plain.Sums(prefix, i), await server.AskAsync(
+                Assert.Equal(plain.Sums(prefix, i), await server.RunAsync(
                     Machine.Bank, new SumAccounts(new SumFilter(prefix, i)), default));
                 await CheckTransactionsAsync(server, plain, books.AnyFilter(now), limit: 1 + (20 * i));
             }
@@ -44,7 +44,7 @@ public class ListTests
             {
                 Assert.Equal(
                     plain.SumsBefore(day.Prefix, day.Parts, day.EffectiveBefore!.Value),
-                    await server.AskAsync(Machine.Bank, new SumAccounts(day), default));
+                    await server.RunAsync(Machine.Bank, new SumAccounts(day), default));
             }
 
             await CheckStatementAsync(server, plain, books.AnyAccount, limit: 1 + (3 * round));
@@ -60,7 +60,7 @@ public class ListTests
             var prefix = books.Prefix;
             for (var i = 0; i < 2; i++)
             {
-                Assert.Equal(plain.Sums(prefix, 1), await server.AskAsync(
+                Assert.Equal(plain.Sums(prefix, 1), await server.RunAsync(
                     Machine.Bank, new SumAccounts(new SumFilter(prefix, 1, time)), default));
             }
         }
@@ -71,9 +71,9 @@ public class ListTests
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync(shards: 4);
-        var first = await server.AskAsync(Machine.Bank, new ListAccounts(new AccountFilter("", null), null, 2), default);
+        var first = await server.RunAsync(Machine.Bank, new ListAccounts(new AccountFilter("", null), null, 2), default);
         await server.SubmitAsync(Machine.Bank, [.. "0a+z".Select(c => Machine.Open($"{(c == '+' ? "bb" : c)}1", Overdraft.None))], default);
-        var rest = await server.AskAsync(Machine.Bank, new ListAccounts(new AccountFilter("", null), first.Next, 100), default);
+        var rest = await server.RunAsync(Machine.Bank, new ListAccounts(new AccountFilter("", null), first.Next, 100), default);
 
         Assert.Equal(["a", "b"], first.Accounts.Select(a => a.Account.Id.Value));
         Assert.Equal(["bb1", "c", "d", "world", "z1"], rest.Accounts.Select(a => a.Account.Id.Value));
@@ -94,8 +94,8 @@ public class ListTests
         }
 
         var filter = new AccountFilter("", null) { Search = "aDa" };
-        var first = await server.AskAsync(Machine.Bank, new ListAccounts(filter, null, 2), default);
-        var rest = await server.AskAsync(Machine.Bank, new ListAccounts(filter, first.Next, 2), default);
+        var first = await server.RunAsync(Machine.Bank, new ListAccounts(filter, null, 2), default);
+        var rest = await server.RunAsync(Machine.Bank, new ListAccounts(filter, first.Next, 2), default);
         Assert.Equal(["ADAMS", "customers:Ada"], first.Accounts.Select(a => a.Account.Id.Value));
         Assert.Equal(("z:canada", null), (Assert.Single(rest.Accounts).Account.Id.Value, rest.Next));
     }
@@ -115,7 +115,7 @@ public class ListTests
         for (var author = 1U; author < 4; author++)
         {
             var filter = new TransactionFilter { Authors = new([new AuthorId(author), new AuthorId(9)]) };
-            var found = await server.AskAsync(Machine.Bank, new ListTransactions(filter, null, 1_000), default);
+            var found = await server.RunAsync(Machine.Bank, new ListTransactions(filter, null, 1_000), default);
             Assert.Equal(
                 Enumerable.Range(0, 700).Reverse().Select(n => $"t-{author}-{n}"), found.Transactions.Select(t => t.Creation.Id.Value));
         }
@@ -133,8 +133,8 @@ public class ListTests
         }
 
         var filter = new TransactionFilter { MinAmount = new Amount(7) };
-        var first = await server.AskAsync(Machine.Bank, new ListTransactions(filter, null, 10), default);
-        var second = await server.AskAsync(Machine.Bank, new ListTransactions(filter, first.Next, 10), default);
+        var first = await server.RunAsync(Machine.Bank, new ListTransactions(filter, null, 10), default);
+        var second = await server.RunAsync(Machine.Bank, new ListTransactions(filter, first.Next, 10), default);
         Assert.Empty(first.Transactions);
         Assert.Equal("t-0-0", Assert.Single(second.Transactions).Creation.Id.Value);
         Assert.Null(second.Next);
@@ -149,7 +149,7 @@ public class ListTests
         await server.SubmitOneAsync(Machine.Pay("older", "world", "a", 1) with { Pending = new PendingTerms(null) });
         await server.SubmitOneAsync(Machine.Pay("newer", "world", "a", 1) with { Pending = new PendingTerms(null) });
         var filter = new TransactionFilter { Status = TransactionStatus.Pending };
-        var first = await server.AskAsync(Machine.Bank, new ListTransactions(filter, null, 1), default);
+        var first = await server.RunAsync(Machine.Bank, new ListTransactions(filter, null, 1), default);
         await server.SubmitOneAsync(new VoidPending(TransactionId.Parse("older")));
         foreach (var some in Enumerable.Range(0, 100_000).Select(n => Machine.Pay($"t-{n}", "world", "a", 1)).Chunk(5_000))
         {
@@ -157,7 +157,7 @@ public class ListTests
         }
 
         var next = new ListTransactions(filter with { Heights = first.Heights }, first.Next, 1);
-        var second = await server.AskAsync(Machine.Bank, next, default);
+        var second = await server.RunAsync(Machine.Bank, next, default);
 
         Assert.Equal(["newer", "older"], first.Transactions.Concat(second.Transactions).Select(view => view.Creation.Id.Value));
     }
@@ -181,11 +181,11 @@ public class ListTests
         }
 
         var filter = new TransactionFilter { Dates = default(DateRange) };
-        var page = await server.AskAsync(Machine.Bank, new ListTransactions(filter, null, 1), default);
+        var page = await server.RunAsync(Machine.Bank, new ListTransactions(filter, null, 1), default);
         Assert.Equal("t-new", Assert.Single(page.Transactions).Creation.Id.Value);
-        var next = await server.AskAsync(Machine.Bank, new ListTransactions(filter, page.Next, 1), default);
+        var next = await server.RunAsync(Machine.Bank, new ListTransactions(filter, page.Next, 1), default);
         Assert.Equal(new Timestamp(600), Assert.Single(next.Transactions).Creation.EffectiveAt);
-        var statement = await server.AskAsync(
+        var statement = await server.RunAsync(
             Machine.Bank, new ReadStatement(AccountId.Parse("a"), null, 1, Dates: default(DateRange)), default);
         Assert.Equal(page.Transactions[0].Creation.EffectiveAt, Assert.Single(statement!.Lines).Entry.EffectiveAt);
     }
@@ -205,7 +205,7 @@ public class ListTests
         }
 
         // The read waits until the legs are posted and in the index.
-        await server.AskAsync(Machine.Bank, new ReadStatement(other, null, 10), default);
+        await server.RunAsync(Machine.Bank, new ReadStatement(other, null, 10), default);
         var passed = await machine.Index.CorrectionsAsync(
             new ShardKey(Machine.Bank, Placement.ShardOf(other, 4)), new AccountRef(default, Correction.OfPassedEntry), DatedPlace.End,
             ulong.MaxValue, limit: 0, default);
@@ -220,8 +220,8 @@ public class ListTests
         var all = new EventFilter("", EventKinds.Posted);
         foreach (var account in "abcd")
         {
-            var start = await server.AskAsync(Machine.Bank, new ReadEvents(all, null, 10, TimeSpan.Zero), default);
-            var waiting = server.AskAsync(Machine.Bank, new ReadEvents(all, start.Next, 10, TimeSpan.FromHours(1)), default);
+            var start = await server.RunAsync(Machine.Bank, new ReadEvents(all, null, 10, TimeSpan.Zero), default);
+            var waiting = server.RunAsync(Machine.Bank, new ReadEvents(all, start.Next, 10, TimeSpan.FromHours(1)), default);
             Assert.False(waiting.IsCompleted);
             await server.SubmitOneAsync(Machine.Pay($"t-{account}", "world", $"{account}", 1));
             Assert.Equal($"t-{account}", Assert.Single((await waiting).Events).Creation!.Id.Value);
@@ -241,7 +241,7 @@ public class ListTests
             {
                 requests.Add(new WeakReference(request.Value = new object()));
                 var events = new ReadEvents(new EventFilter("", EventKinds.Posted), null, 10, TimeSpan.FromMilliseconds(10));
-                Assert.Empty((await bank.Ledger.AskAsync(events, default)).Events);
+                Assert.Empty((await bank.Ledger.RunAsync(events, default)).Events);
             };
             await read();
         }
@@ -275,10 +275,10 @@ public class ListTests
 
         for (var i = 1; !paying.IsCompleted || i < 3; i++)
         {
-            Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(new SumFilter()), default)).Balance);
+            Assert.Equal(0, Assert.Single(await bank.Ledger.RunAsync(new SumAccounts(new SumFilter()), default)).Balance);
             var since = Timestamp.From(RealThreads.Time.GetUtcNow()).Microseconds - start.Microseconds;
             var then = new Timestamp(start.Microseconds + (since * (i % 10) / 10));
-            Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(new SumFilter(At: then)), default)).Balance);
+            Assert.Equal(0, Assert.Single(await bank.Ledger.RunAsync(new SumAccounts(new SumFilter(At: then)), default)).Balance);
         }
 
         await paying;
@@ -289,7 +289,7 @@ public class ListTests
         var (up, down) = (new List<StatementEntry>(), new List<StatementEntry>());
         for (ulong? from = 0; from is not null;)
         {
-            var page = (await server.AskAsync(Machine.Bank, new ReadStatement(id, from, limit, IsOldestFirst: true), default))!;
+            var page = (await server.RunAsync(Machine.Bank, new ReadStatement(id, from, limit, IsOldestFirst: true), default))!;
             up.AddRange(page.Lines);
             from = page.Next;
         }
@@ -297,7 +297,7 @@ public class ListTests
         ulong? before = null;
         do
         {
-            var page = (await server.AskAsync(Machine.Bank, new ReadStatement(id, before, limit), default))!;
+            var page = (await server.RunAsync(Machine.Bank, new ReadStatement(id, before, limit), default))!;
             down.AddRange(page.Lines);
             before = page.Next;
         }
@@ -327,7 +327,7 @@ public class ListTests
         var (lines, before) = (new List<StatementEntry>(), (ulong?)null);
         do
         {
-            var page = await server.AskAsync(Machine.Bank, new ReadStatement(id, before, limit, Dates: dates), default);
+            var page = await server.RunAsync(Machine.Bank, new ReadStatement(id, before, limit, Dates: dates), default);
             lines.AddRange(page!.Lines);
             before = page.Next;
         }
@@ -341,7 +341,7 @@ public class ListTests
         var (read, from) = (new List<LedgerEvent>(), (IReadOnlyList<ulong>)[]);
         while (true)
         {
-            var page = await server.AskAsync(Machine.Bank, new ReadEvents(filter, from, limit, TimeSpan.Zero), default);
+            var page = await server.RunAsync(Machine.Bank, new ReadEvents(filter, from, limit, TimeSpan.Zero), default);
             Assert.True(page.Events.Count <= limit);
             if (page.Events.Count == 0)
             {
@@ -366,7 +366,7 @@ public class ListTests
         var (listed, after) = (new List<TransactionView>(), (ChainPlace?)null);
         do
         {
-            var page = await server.AskAsync(Machine.Bank, new ListTransactions(filter, after, limit), default);
+            var page = await server.RunAsync(Machine.Bank, new ListTransactions(filter, after, limit), default);
             Assert.True(page.Transactions.Count <= limit);
             listed.AddRange(page.Transactions);
             after = page.Next;
@@ -382,7 +382,7 @@ public class ListTests
         var (listed, after) = (new List<Account>(), (AccountId?)null);
         do
         {
-            var page = await server.AskAsync(Machine.Bank, new ListAccounts(filter, after, limit), default);
+            var page = await server.RunAsync(Machine.Bank, new ListAccounts(filter, after, limit), default);
             Assert.True(page.Accounts.Count <= limit);
             Assert.All(page.Accounts, account => Assert.Empty(account.Holds));
             listed.AddRange(page.Accounts.Select(account => account.Account with { OpenedAt = 0 }));

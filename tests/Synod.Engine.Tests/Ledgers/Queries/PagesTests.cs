@@ -94,7 +94,7 @@ public class PagesTests
 
     private static PageReader Accounts(LocalLedgers server, AccountFilter filter, AccountId? after = null) => async limit =>
     {
-        var page = await server.AskAsync(Machine.Bank, new ListAccounts(filter, after, limit), default);
+        var page = await server.RunAsync(Machine.Bank, new ListAccounts(filter, after, limit), default);
         return new Page(
             [.. page.Accounts.Select(listed => new Line(listed.Account.Id))],
             page.Next is { } last ? Accounts(server, filter with { Heights = page.Heights }, last) : null);
@@ -102,7 +102,7 @@ public class PagesTests
 
     private static PageReader Transactions(LocalLedgers server, TransactionFilter filter, ChainPlace? after = null) => async limit =>
     {
-        var page = await server.AskAsync(Machine.Bank, new ListTransactions(filter, after, limit), default);
+        var page = await server.RunAsync(Machine.Bank, new ListTransactions(filter, after, limit), default);
         return new Page(
             [.. page.Transactions.Select(view => new Line((view.Status, view.ReversedBy, view.Reversals.Count), Id: view.Creation.Id))],
             page.Next is { } last ? Transactions(server, filter with { Heights = page.Heights }, last) : null);
@@ -110,7 +110,7 @@ public class PagesTests
 
     private static PageReader Statement(LocalLedgers server, ReadStatement question) => async limit =>
     {
-        var page = (await server.AskAsync(Machine.Bank, question with { Limit = limit }, default))!;
+        var page = (await server.RunAsync(Machine.Bank, question with { Limit = limit }, default))!;
         var next = question with { Place = page.Next, Height = page.Seen.Height };
         return new Page(
             [.. page.Lines.Select(line => new Line((line.Place.Index, line.Before, line.After)))],
@@ -120,7 +120,7 @@ public class PagesTests
     // In the order of each shard.
     private static PageReader Events(LocalLedgers server, EventFilter filter, IReadOnlyList<ulong>? from = null) => async limit =>
     {
-        var page = await server.AskAsync(Machine.Bank, new ReadEvents(filter, from ?? [], limit, TimeSpan.Zero), default);
+        var page = await server.RunAsync(Machine.Bank, new ReadEvents(filter, from ?? [], limit, TimeSpan.Zero), default);
         return new Page(
             [.. page.Events.Select(happened => new Line(happened.Place.Index, happened.Place.Shard))],
             page.Events.Count == 0 ? null : Events(server, filter, page.Next));

@@ -33,9 +33,9 @@ public class PastTests
             posted.Add((payment.EffectiveAt ?? done.Place.Timestamp, from, to, (ulong)i + 1));
 
             var before = Timestamp.From(bank.Time.GetUtcNow() - TimeSpan.FromMilliseconds(random.Next(2_500)));
-            var past = await bank.Ledger.AskAsync(new ReadPast(Accounts, new Past(before, [])), default);
+            var past = await bank.Ledger.RunAsync(new ReadPast(Accounts, new Past(before, [])), default);
             Assert.Equal(Accounts.Select(account => TotalsOf(account, before)), past.Accounts.Select(view => view!.Account.Totals));
-            var sum = Assert.Single(await bank.Ledger.AskAsync(new SumAccounts(new SumFilter(EffectiveBefore: before)), default));
+            var sum = Assert.Single(await bank.Ledger.RunAsync(new SumAccounts(new SumFilter(EffectiveBefore: before)), default));
             var counted = posted.Where(one => one.Date < before).Sum(one => (decimal)one.Amount);
             Assert.Equal((Accounts.Length, counted, counted), (sum.Accounts, (decimal)sum.Debits, (decimal)sum.Credits));
             told.Add((new Past(before, past.Known), [.. past.Accounts.Select(view => view!.Account.Totals)]));
@@ -44,7 +44,7 @@ public class PastTests
         Assert.Contains(told, one => one.Past.Before < start);
         foreach (var (past, totals) in told)
         {
-            Assert.Equal(totals, (await bank.Ledger.AskAsync(
+            Assert.Equal(totals, (await bank.Ledger.RunAsync(
                 new ReadPast(Accounts, past), default)).Accounts.Select(view => view!.Account.Totals));
         }
 
@@ -80,8 +80,8 @@ public class PastTests
         for (var i = 0; i < Effort.Of(20, 100); i++)
         {
             var before = Timestamp.From(start + ((RealThreads.Time.GetUtcNow() - start) * moments.NextDouble()));
-            var views = (await bank.Ledger.AskAsync(new ReadPast(Accounts, new Past(before, [])), default)).Accounts;
-            Assert.Equal(0, Assert.Single(await bank.Ledger.AskAsync(
+            var views = (await bank.Ledger.RunAsync(new ReadPast(Accounts, new Past(before, [])), default)).Accounts;
+            Assert.Equal(0, Assert.Single(await bank.Ledger.RunAsync(
                 new SumAccounts(new SumFilter(EffectiveBefore: before)), default)).Balance);
             Assert.Equal(
                 views.Aggregate(UInt128.Zero, (sum, view) => sum + view!.Account.Totals.DebitsPosted.Value),
@@ -107,7 +107,7 @@ public class PastTests
         shard.Lacks = _ => shard.Confirmations <= measured;
         bank.Time.Advance(TimeSpan.FromSeconds(1));
         var now = Timestamp.From(bank.Time.GetUtcNow());
-        var past = await bank.Ledger.AskAsync(new ReadPast([On(0, 0), On(1, 1)], new Past(now, [])), default);
+        var past = await bank.Ledger.RunAsync(new ReadPast([On(0, 0), On(1, 1)], new Past(now, [])), default);
 
         Assert.Equal((UInt128)5, past.Accounts[0]!.Account.Totals.DebitsPosted.Value);
         Assert.Equal((UInt128)5, past.Accounts[1]!.Account.Totals.CreditsPosted.Value);
@@ -121,13 +121,13 @@ public class PastTests
         var now = Timestamp.From(bank.Time.GetUtcNow());
         var before = await HeightsAsync();
 
-        await bank.Ledger.AskAsync(new ReadPast([On(1, 1)], new Past(now, [])), default);
+        await bank.Ledger.RunAsync(new ReadPast([On(1, 1)], new Past(now, [])), default);
         Assert.Equal(before.Select(height => height + 1), await HeightsAsync());
-        await bank.Ledger.AskAsync(new ReadPast([On(1, 1)], new Past(now, [])), default);
+        await bank.Ledger.RunAsync(new ReadPast([On(1, 1)], new Past(now, [])), default);
         Assert.Equal(before.Select(height => height + 1), await HeightsAsync());
 
         var late = new Past(new Timestamp(now.Microseconds + 3_600_000_000), []);
-        var refused = await Assert.ThrowsAsync<NotYetException>(() => bank.Ledger.AskAsync(
+        var refused = await Assert.ThrowsAsync<NotYetException>(() => bank.Ledger.RunAsync(
             new ReadPast([On(1, 1)], late), default).AsTask());
         Assert.True(refused.IsDate);
 
@@ -160,7 +160,7 @@ public class PastTests
         ulong? before = null;
         do
         {
-            var page = (await bank.Ledger.AskAsync(new ReadStatement(On(1, 1), before, limit, Dates: default(DateRange)), default))!;
+            var page = (await bank.Ledger.RunAsync(new ReadStatement(On(1, 1), before, limit, Dates: default(DateRange)), default))!;
             Assert.InRange(page.Lines.Count, 1, limit);
             lines.AddRange(page.Lines);
             before = page.Next;

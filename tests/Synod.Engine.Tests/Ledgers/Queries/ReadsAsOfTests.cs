@@ -84,11 +84,11 @@ public class ReadsAsOfTests
         }
 
         Assert.Equal(writes, machine.Stores[0].Writes);
-        var entries = BlockCodec.Decode((await server.AskAsync(Bank, new FindBlock(0, 3), default))!.Value).Entries;
+        var entries = BlockCodec.Decode((await server.RunAsync(Bank, new FindBlock(0, 3), default))!.Value).Entries;
         Assert.Equal(new TimePassed(now), Assert.Single(entries));
     }
 
     private static Task<AccountView?> ReadAsync(
         LocalLedgers server, AsOf asOf, ReadConsistency consistency = ReadConsistency.Strong) =>
-        server.AskAsync(Bank, new FindAccount(AccountId.Parse("a"), asOf, consistency), default).AsTask();
+        server.RunAsync(Bank, new FindAccount(AccountId.Parse("a"), asOf, consistency), default).AsTask();
 }

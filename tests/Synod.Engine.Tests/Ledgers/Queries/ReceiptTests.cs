@@ -67,11 +67,11 @@ public class ReceiptTests
 
         await DoAsync(bank, Pay("t", null, (On(0, 0), On(1, 1), 100), (On(0, 0), On(2, 1), 7)));
         Assert.Equal(2, (await bank.HoldsAsync()).Count);
-        var first = await bank.Ledger.AskAsync(new FindReceipt(Id), default);
+        var first = await bank.Ledger.RunAsync(new FindReceipt(Id), default);
         asked.SetResult();
 
         Assert.Equal(["-107", "100", "7"], await bank.BalancesAsync(On(0, 0), On(1, 1), On(2, 1)));
-        Assert.Equal(first, await bank.Ledger.AskAsync(new FindReceipt(Id), default));
+        Assert.Equal(first, await bank.Ledger.RunAsync(new FindReceipt(Id), default));
         Assert.Equal(2, (await VerifyAsync(bank, Id, ReceiptOf.Latest)).Legs.Count);
     }
 
@@ -88,7 +88,7 @@ public class ReceiptTests
 
         bank.Shards[2].Lacks = _ => true;
         var lost = await Assert.ThrowsAsync<CorruptRecordException>(
-            async () => await bank.Ledger.AskAsync(new FindReceipt(Id), default));
+            async () => await bank.Ledger.RunAsync(new FindReceipt(Id), default));
         Assert.Contains("bank/2 has no entry", lost.Message, StringComparison.Ordinal);
     }
 
@@ -101,12 +101,12 @@ public class ReceiptTests
 
         foreach (var of in Enum.GetValues<ReceiptOf>())
         {
-            var text = await bank.Ledger.AskAsync(new FindReceipt(Id, of), default);
+            var text = await bank.Ledger.RunAsync(new FindReceipt(Id, of), default);
             Assert.Equal(await bank.Shards[1].RunAsync(new FindReceipt(Id, of), default), text);
             Assert.Single(ReceiptBundle.Parse(text!).Parts);
         }
 
-        Assert.Null(await bank.Ledger.AskAsync(new FindReceipt(TransactionId.Parse("none")), default));
+        Assert.Null(await bank.Ledger.RunAsync(new FindReceipt(TransactionId.Parse("none")), default));
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public class ReceiptTests
         var requests = 0;
         bank.Shards[0].BeforeOperation = _ => Task.FromResult(requests++);
 
-        var proof = await bank.Ledger.AskAsync(new ProveBalance(On(0, 1), 0), default);
+        var proof = await bank.Ledger.RunAsync(new ProveBalance(On(0, 1), 0), default);
 
         Assert.InRange(requests, 1, 15);
         var parts = ReceiptBundle.Parse(proof!.File!).Parts;
@@ -165,7 +165,7 @@ public class ReceiptTests
         };
 
         var proofs = await Task.WhenAll(Enumerable.Range(0, 2).Select(
-            _ => bank.Ledger.AskAsync(new ProveBalance(On(0, 1), 0), default).AsTask()));
+            _ => bank.Ledger.RunAsync(new ProveBalance(On(0, 1), 0), default).AsTask()));
         Assert.All(proofs, proof => Assert.Equal(Postings + 2, ReceiptBundle.Parse(proof!.File!).Parts.Count));
         Assert.Equal(1, most);
     }
@@ -175,8 +175,8 @@ public class ReceiptTests
 
     private static async Task<LedgerReceipt> VerifyAsync(ShardedBank bank, TransactionId id, ReceiptOf of)
     {
-        var text = (await bank.Ledger.AskAsync(new FindReceipt(id, of), default))!;
-        return LedgerReceipt.Verify(text, [.. (await bank.Ledger.AskAsync(new ListVerifierKeys(), default)).Select(VerifierKey.Parse)]);
+        var text = (await bank.Ledger.RunAsync(new FindReceipt(id, of), default))!;
+        return LedgerReceipt.Verify(text, [.. (await bank.Ledger.RunAsync(new ListVerifierKeys(), default)).Select(VerifierKey.Parse)]);
     }
 
     private static void AssertEqual(LedgerReceipt expected, LedgerReceipt actual)

@@ -139,7 +139,7 @@ public class SearchCostTests
             return Task.FromResult(range);
         });
         var search = new ListTransactions(new() { Metadata = Pairs(("order", "7")) }, cursor, 10, PartOf: pending.Id);
-        var page = await server.AskAsync(Bank, search, default);
+        var page = await server.RunAsync(Bank, search, default);
 
         Assert.Empty(page.Transactions);
         Assert.InRange(blocks, 1, Captures / 5);
@@ -171,7 +171,7 @@ public class SearchCostTests
         TransactionList? page = null;
         do
         {
-            page = await server.AskAsync(Bank, new ListTransactions(filter with { Heights = page?.Heights }, page?.Next, limit), default);
+            page = await server.RunAsync(Bank, new ListTransactions(filter with { Heights = page?.Heights }, page?.Next, limit), default);
             ids.AddRange(page.Transactions.Select(view => view.Creation.Id.Value));
             requests++;
             await (afterPage?.Invoke() ?? Task.CompletedTask);

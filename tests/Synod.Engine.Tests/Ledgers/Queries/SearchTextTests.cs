@@ -77,14 +77,14 @@ public class SearchTextTests
         {
             var text = cases[i].Other;
             string[] both = [$"{i % Spellings.Length}", $"{(i % Spellings.Length) + Spellings.Length}"];
-            var accounts = await server.AskAsync(Machine.Bank, new ListAccounts(new("", null) { Text = text }, null, 100), default);
-            var payments = await server.AskAsync(Machine.Bank, new ListTransactions(new() { Search = text }, null, 100), default);
+            var accounts = await server.RunAsync(Machine.Bank, new ListAccounts(new("", null) { Text = text }, null, 100), default);
+            var payments = await server.RunAsync(Machine.Bank, new ListTransactions(new() { Search = text }, null, 100), default);
 
             Assert.Equivalent(both, accounts.Accounts.Select(listed => listed.Account.Id.Value), strict: true);
             Assert.Equivalent(both, payments.Transactions.Select(view => view.Creation.Id.Value), strict: true);
         }
 
-        var byId = await server.AskAsync(Machine.Bank, new ListAccounts(new("", null) { Text = "SÓURÇE" }, null, 100), default);
+        var byId = await server.RunAsync(Machine.Bank, new ListAccounts(new("", null) { Text = "SÓURÇE" }, null, 100), default);
         Assert.Equal("source", Assert.Single(byId.Accounts).Account.Id.Value);
     }
 
@@ -99,7 +99,7 @@ public class SearchTextTests
         Assert.Equal((0, 1), (await CountAsync("ada"), await CountAsync("grace")));
 
         async Task<int> CountAsync(string text) =>
-            (await server.AskAsync(Machine.Bank, new ListTransactions(new() { Search = text }, null, 100), default)).Transactions.Count;
+            (await server.RunAsync(Machine.Bank, new ListTransactions(new() { Search = text }, null, 100), default)).Transactions.Count;
     }
 
     private static SubmitTransaction Pay(int number) => Machine.Pay($"{number}", "source", $"{number}", 1);

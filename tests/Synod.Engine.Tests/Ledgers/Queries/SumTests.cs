@@ -23,7 +23,7 @@ public class SumTests
         foreach (var question in questions)
         {
             asked.Clear();
-            var sum = Assert.Single(await server.AskAsync(Machine.Bank, new SumAccounts(question), default));
+            var sum = Assert.Single(await server.RunAsync(Machine.Bank, new SumAccounts(question), default));
             Assert.Equal(question.Prefix == "" ? Accounts : Accounts / 10, sum.Accounts);
             Assert.Equal(sum.Accounts, asked.Sum());
             Assert.InRange(asked.Max(), 1, MaxAtOnce);
@@ -38,7 +38,7 @@ public class SumTests
         var asked = 0;
         machine.Index.BeforeTotals = accounts => Task.FromResult(asked += accounts);
 
-        var sum = Assert.Single(await server.AskAsync(Machine.Bank, new SumAccounts(new SumFilter(At: time), "*:77:*"), default));
+        var sum = Assert.Single(await server.RunAsync(Machine.Bank, new SumAccounts(new SumFilter(At: time), "*:77:*"), default));
 
         Assert.Equal((Accounts / 100, Accounts / 100), (sum.Accounts, asked));
     }
@@ -71,7 +71,7 @@ public class SumTests
         Assert.Equal(Accounts + 1, lookedUp);
 
         async Task<AccountSum> AskAsync(SumFilter filter, CancellationToken cancellationToken) =>
-            Assert.Single(await server.AskAsync(Machine.Bank, new SumAccounts(filter), cancellationToken));
+            Assert.Single(await server.RunAsync(Machine.Bank, new SumAccounts(filter), cancellationToken));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public class SumTests
         foreach (var question in new SumFilter[] { new("", 2), new("", 2, At: time), new("", 2, EffectiveBefore: time) })
         {
             lookUps = 0;
-            Assert.Equal(8, (await server.AskAsync(Machine.Bank, new SumAccounts(question with { MostSums = 7 }), default)).Count);
+            Assert.Equal(8, (await server.RunAsync(Machine.Bank, new SumAccounts(question with { MostSums = 7 }), default)).Count);
             Assert.InRange(lookUps, 0, 1);
         }
     }

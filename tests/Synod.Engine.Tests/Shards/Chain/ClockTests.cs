@@ -239,7 +239,7 @@ public class ClockTests
     }
 
     private static async Task<ResolutionEntry?> EndOfDepositAsync(LocalLedgers server) =>
-        (await server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("deposit")), default))!.Resolution;
+        (await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("deposit")), default))!.Resolution;
 
     private static async Task ReserveAndCrashAsync(Machine machine, PendingTerms? terms = null)
     {

@@ -16,7 +16,7 @@ public class KeptCheckpointTests
         var (blocks, signatures) = (Effort.Of(2_000, 10_000), 0);
         var server = await machine.StartWithBankAsync();
         await PayAsync(server, 3, blocks);
-        await server.AskAsync(Bank, new FindCheckpoint(0), default);
+        await server.RunAsync(Bank, new FindCheckpoint(0), default);
         machine.Signer.BeforeSign = () => Interlocked.Increment(ref signatures);
 
         server = await RebuildAsync(machine, server);
@@ -42,7 +42,7 @@ public class KeptCheckpointTests
         Assert.Equal([1, 128, 140, 141], await StoredAsync(machine, 150));
         Assert.Equal(7, await ProvedAtAsync(server, "t7", first));
         Assert.Equal(145, await ProvedAtAsync(server, "t145", await KeysAsync(server)));
-        var proof = await server.AskAsync(Bank, new ProveCheckpoint(0, 0, Height: 7), default);
+        var proof = await server.RunAsync(Bank, new ProveCheckpoint(0, 0, Height: 7), default);
         Assert.Equal(7UL, Checkpoint.Parse(CheckpointProof.Parse(System.Text.Encoding.UTF8.GetBytes(proof!)).Note.Text).Height);
 
         machine.Signer.Keys = new(next, [new(machine.Signer.PublicKey, null)]);
@@ -61,7 +61,7 @@ public class KeptCheckpointTests
         var (keys, signatures) = (await KeysAsync(server), 0);
         (machine.Signer.IsRemote, machine.Signer.BeforeSign) = (true, () => Interlocked.Increment(ref signatures));
 
-        var statement = await server.AskAsync(Bank, new ProveBalance(AccountId.Parse("a"), From: 0), default);
+        var statement = await server.RunAsync(Bank, new ProveBalance(AccountId.Parse("a"), From: 0), default);
 
         Assert.Equal("a", LedgerStatement.Verify(statement!.File!, keys).End.Entry.Id.Value);
         Assert.Equal(1, signatures);
@@ -82,8 +82,8 @@ public class KeptCheckpointTests
 
         await PayAsync(server, 3, 140);
         Assert.Equal(2, signatures);
-        var checkpoint = await server.AskAsync(Bank, new FindCheckpoint(0), default);
-        Assert.Equal(checkpoint, await server.AskAsync(Bank, new FindCheckpoint(0), default));
+        var checkpoint = await server.RunAsync(Bank, new FindCheckpoint(0), default);
+        Assert.Equal(checkpoint, await server.RunAsync(Bank, new FindCheckpoint(0), default));
         Assert.Equal((140, 100), (await ProvedAtAsync(server, "t140", keys), await ProvedAtAsync(server, "t100", keys)));
         Assert.Equal(4, signatures);
 
@@ -118,7 +118,7 @@ public class KeptCheckpointTests
         machine.Signer.IsRemote = true;
         var server = await machine.StartWithBankAsync();
         await PayAsync(server, 3, 5);
-        await server.AskAsync(Bank, new FindCheckpoint(0), default);
+        await server.RunAsync(Bank, new FindCheckpoint(0), default);
 
         machine.Signer.BeforeSign = () => throw new StoreException("The vault is away.");
 
@@ -148,21 +148,21 @@ public class KeptCheckpointTests
         server = await machine.StartAsync();
 
         // A read waits until the index has the newest block. The list of ledgers is signed again too.
-        await server.AskAsync(LedgerName.Directory, new FindCheckpoint(0), default);
-        await server.AskAsync(Bank, new FindCheckpoint(0), default);
+        await server.RunAsync(LedgerName.Directory, new FindCheckpoint(0), default);
+        await server.RunAsync(Bank, new FindCheckpoint(0), default);
         return server;
     }
 
     private static async Task<IReadOnlyList<VerifierKey>> KeysAsync(LocalLedgers server) =>
-        [.. (await server.AskAsync(Bank, new ListVerifierKeys(), default)).Select(VerifierKey.Parse)];
+        [.. (await server.RunAsync(Bank, new ListVerifierKeys(), default)).Select(VerifierKey.Parse)];
 
     private static async Task<int> ProvedAtAsync(LocalLedgers server, string id, IReadOnlyList<VerifierKey> keys) =>
-        (int)LedgerReceipt.Verify((await server.AskAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default))!, keys)
+        (int)LedgerReceipt.Verify((await server.RunAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default))!, keys)
             .Subject.Proof.Checkpoint.Height;
 
     private static async Task<IEnumerable<int>> SignedInPageAsync(LocalLedgers server, int from)
     {
-        var page = BlockPage.Decode((await server.AskAsync(Bank, new ReadBlocks(0, (ulong)from), default))!.Value);
+        var page = BlockPage.Decode((await server.RunAsync(Bank, new ReadBlocks(0, (ulong)from), default))!.Value);
         Assert.NotEmpty(page[^1].Checkpoint);
         return page.Where(block => block.Checkpoint.Length > 0)
             .Select(block => (int)Checkpoint.Parse(SignedNote.Parse(block.Checkpoint).Text).Height);

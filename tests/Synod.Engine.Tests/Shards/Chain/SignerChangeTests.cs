@@ -32,13 +32,13 @@ public sealed class SignerChangeTests : IAsyncDisposable
         await server.SubmitAsync(Bank, [.. "abcdefgh".Select(c => Pay($"last-{c}", "world", $"{"abcd"[c % 4]}", 1))], default);
 
         Assert.All(await KeysAsync(server, Bank), key => Assert.Equal(_next.PublicKey.ToArray(), key.PublicKey.ToArray()));
-        var changes = await server.AskAsync(Bank, new ListKeyChanges(), default);
+        var changes = await server.RunAsync(Bank, new ListKeyChanges(), default);
         Assert.Equal(2, changes.Count);
         var keys = TrustedKeys.Parse(string.Join('\n', trusted) + "\n" + string.Concat(changes));
         var signers = new HashSet<VerifierKey>();
         foreach (var id in payers.SelectMany(payer => payer.Result).Concat(["first", "last-a"]))
         {
-            var receipt = await server.AskAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default);
+            var receipt = await server.RunAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default);
             signers.Add(LedgerReceipt.Verify(receipt!, keys).Subject.Proof.Key);
         }
 
@@ -62,7 +62,7 @@ public sealed class SignerChangeTests : IAsyncDisposable
         Assert.NotEqual(first, nextDay);
         Assert.Equal("a", LedgerStatement.Verify(newKey, await KeysAsync(server, Bank)).End.Entry.Id.Value);
 
-        async Task<string> ProveAsync() => (await server.AskAsync(Bank, new ProveBalance(AccountId.Parse("a"), null), default))!.File!;
+        async Task<string> ProveAsync() => (await server.RunAsync(Bank, new ProveBalance(AccountId.Parse("a"), null), default))!.File!;
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class SignerChangeTests : IAsyncDisposable
         foreach (var ledger in (LedgerName[])[LedgerName.Directory, Bank])
         {
             Assert.All(await KeysAsync(server, ledger), key => Assert.Equal(_next.PublicKey.ToArray(), key.PublicKey.ToArray()));
-            Assert.Equal(ledger == Bank ? 3 : 1, (await server.AskAsync(ledger, new ListKeyChanges(), default)).Count);
+            Assert.Equal(ledger == Bank ? 3 : 1, (await server.RunAsync(ledger, new ListKeyChanges(), default)).Count);
         }
     }
 
@@ -104,7 +104,7 @@ public sealed class SignerChangeTests : IAsyncDisposable
         _machine.Index = new FaultyShardIndex();
         server = await _machine.StartAsync();
 
-        Assert.Empty(await server.AskAsync(Bank, new ListKeyChanges(), default));
+        Assert.Empty(await server.RunAsync(Bank, new ListKeyChanges(), default));
         Assert.Equal(trusted[0], LedgerReceipt.Verify(before, trusted).Subject.Proof.Key);
         var after = await ReceiptAsync(server, "t");
         Assert.Throws<ProofException>(() => LedgerReceipt.Verify(after, trusted));
@@ -138,10 +138,10 @@ public sealed class SignerChangeTests : IAsyncDisposable
     private void Use(TestSigner current, params SigningKey[] others) => First.Keys = new SigningKeys(current, others);
 
     private static async Task<IReadOnlyList<VerifierKey>> KeysAsync(LocalLedgers server, LedgerName ledger) =>
-        [.. (await server.AskAsync(ledger, new ListVerifierKeys(), default)).Select(VerifierKey.Parse)];
+        [.. (await server.RunAsync(ledger, new ListVerifierKeys(), default)).Select(VerifierKey.Parse)];
 
     private static async Task<string> ReceiptAsync(LocalLedgers server, string id) =>
-        (await server.AskAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default))!;
+        (await server.RunAsync(Bank, new FindReceipt(TransactionId.Parse(id)), default))!;
 
     private static async Task<List<string>> PayAsync(LocalLedgers server, int payer, int count)
     {

@@ -33,9 +33,9 @@ public class TrailingIndexTests
 
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 7)));
 
-        var found = server.AskAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default).AsTask();
-        var receipt = server.AskAsync(Bank, new FindReceipt(T, ReceiptOf.Creation), default).AsTask();
-        var statement = server.AskAsync(
+        var found = server.RunAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default).AsTask();
+        var receipt = server.RunAsync(Bank, new FindReceipt(T, ReceiptOf.Creation), default).AsTask();
+        var statement = server.RunAsync(
             Bank, new ReadStatement(AccountId.Parse("a"), null, 10, Consistency: ReadConsistency.Local), default).AsTask();
         Assert.False(found.IsCompleted || receipt.IsCompleted || statement.IsCompleted);
         disk.SetResult();
@@ -57,7 +57,7 @@ public class TrailingIndexTests
             voided = await server.SubmitOneAsync(new VoidPending(T));
         };
 
-        var view = (await server.AskAsync(Bank, new FindTransaction(T), default))!;
+        var view = (await server.RunAsync(Bank, new FindTransaction(T), default))!;
 
         var place = Assert.IsType<CommandResult.Done>(voided).Place;
         Assert.Equal(view.Seen.Height >= place.Height, view.Resolution is not null);
@@ -100,7 +100,7 @@ public class TrailingIndexTests
         }
 
         await Assert.ThrowsAsync<UnavailableException>(
-            () => server.AskAsync(Bank, new FindTransaction(TransactionId.Parse("t0"), ReadConsistency.Local), default).AsTask());
+            () => server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("t0"), ReadConsistency.Local), default).AsTask());
         machine.Index.BeforeAppend = () => Task.CompletedTask;
 
         // The index accepts only the next block, so its height shows that no block was skipped.
@@ -135,11 +135,11 @@ public class TrailingIndexTests
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 7)));
 
         var failed = await Assert.ThrowsAsync<UnavailableException>(
-            () => server.AskAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default).AsTask());
+            () => server.RunAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default).AsTask());
         Assert.Contains("the index is full", failed.Message, StringComparison.Ordinal);
 
         machine.Index.BeforeAppend = () => Task.CompletedTask;
-        Assert.NotNull(await server.AskAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default));
+        Assert.NotNull(await server.RunAsync(Bank, new FindTransaction(T, ReadConsistency.Local), default));
     }
 
     [Fact]

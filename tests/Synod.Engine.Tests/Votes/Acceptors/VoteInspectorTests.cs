@@ -25,7 +25,7 @@ public class VoteInspectorTests
         Assert.Equal((2, stored.Value.Length), (slot.Majority, slot.Bytes));
         Assert.Equal(stored.Ballot.Proposer.Value, slot.Votes[0].Ballot?.Proposer);
         Assert.Null(slot.Votes[1].Ballot);
-        Assert.Null(await server.ReadVotesAsync(BankShard, height + 1, default));
+        Assert.Null(await server.RunAsync(new ReadVotes(BankShard, height + 1), default));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public class VoteInspectorTests
         await server.CreateLedgerAsync(idle, 1, default);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(2));
 
-        var slot = await server.ReadVotesAsync(new ShardKey(idle, 0), 1, default);
+        var slot = await server.RunAsync(new ReadVotes(new ShardKey(idle, 0), 1), default);
 
         Assert.True(slot!.IsChosen);
         Assert.Equal(1, (await server.StatusAsync(default)).Sleep!.Asleep);
@@ -147,7 +147,7 @@ public class VoteInspectorTests
 
     private static async Task<BlockVotes> ExpectAsync(LocalLedgers server, ulong height, bool isChosen, params VoteState[] states)
     {
-        var slot = await server.ReadVotesAsync(BankShard, height, default);
+        var slot = await server.RunAsync(new ReadVotes(BankShard, height), default);
         Assert.Equal(states, slot!.Votes.Select(vote => vote.State));
         Assert.Equal(isChosen, slot.IsChosen);
         return slot;

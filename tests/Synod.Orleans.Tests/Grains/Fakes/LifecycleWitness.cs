@@ -15,7 +15,7 @@ internal sealed class LifecycleWitness(IServiceProvider services, ConcurrentQueu
 
     private Func<CancellationToken, Task> See(string when) => _ =>
     {
-        var unavailable = services.GetRequiredService<ILedgerService>().Unavailable;
+        var unavailable = services.GetRequiredService<ILedgerService>().Health.Unavailable;
         seen.Enqueue($"{when}: {unavailable?.Reason.ToString() ?? "ready"}");
         return Task.CompletedTask;
     };

@@ -14,7 +14,7 @@ namespace Synod.Gateway.Tests;
 
 /// <summary>The product's ledgers in memory, behind a decorator that records calls and injects faults.</summary>
 /// <remarks>The clock stands still, so no deadline expires, and each block is one microsecond after the one before it.</remarks>
-internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
+internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDisposable
 {
     /// <summary>The salt of all metadata.</summary>
     public const string Salt = "BwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwcHBwc=";
@@ -82,6 +82,18 @@ internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
 
     public IReadOnlyList<string> Warnings { get; set; } = [];
 
+    public IServiceHealth Health => this;
+
+    public IServiceFacts Facts { get; } = new PlainFacts();
+
+    public IReadOnlyList<Trouble> Troubles => [];
+
+    public ServiceRole? Role => null;
+
+    public IReadOnlyList<ReplicaReport> Followers => [];
+
+    public bool? IsFollowing => null;
+
     /// <summary>The time of the block at a height.</summary>
     public static Timestamp Time(ulong height) => Timestamp.From(Epoch.AddMicroseconds(height));
 
@@ -92,46 +104,24 @@ internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
     public T Last<T>() => _questions.OfType<T>().Last();
 
     /// <summary>Asks the ledger "bank" directly, without a record or a fault.</summary>
-    public ValueTask<T> PeekAsync<T>(ILedgerQuestion<T> question) => _ledgers.AskAsync(LedgerName.Parse("bank"), question, default);
+    public ValueTask<T> PeekAsync<T>(ILedgerQuery<T> query) => _ledgers.RunAsync(LedgerName.Parse("bank"), query, default);
 
     public async Task<BlockHeader> HeaderAsync(ulong height) =>
         BlockCodec.Decode((await PeekAsync(new FindBlock(0, height)))!.Value.ToArray()).Header;
 
     public async Task<Hash256> HashAsync(ulong height) => (await HeaderAsync(height)).Hash();
 
-    public async ValueTask<LedgerCreation> CreateLedgerAsync(CreateLedger ledger, CancellationToken cancellationToken)
-    {
-        await EnterAsync(Fault, ledger);
-        var creation = await _ledgers.CreateLedgerAsync(ledger, cancellationToken);
-        return creation with { Result = Answer ?? creation.Result };
-    }
+    public ValueTask<UnavailableException?> CheckAsync(CancellationToken cancellationToken) => new(Unavailable);
 
-    public async ValueTask<IReadOnlyList<LedgerInfo>> ListLedgersAsync(CancellationToken cancellationToken)
-    {
-        await EnterAsync(Fault ?? ReadFault);
-        return await _ledgers.ListLedgersAsync(cancellationToken);
-    }
+    public ValueTask<UnavailableException?> CheckWholeAsync(CancellationToken cancellationToken) => new(Unavailable);
 
-    public async ValueTask<LedgerView?> FindLedgerAsync(LedgerName name, CancellationToken cancellationToken)
-    {
-        await EnterAsync(Fault ?? ReadFault);
-        return await _ledgers.FindLedgerAsync(name, cancellationToken);
-    }
+    public ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) => new(Unavailable);
 
-    public async ValueTask<TimeSpan> AcceptClockAsync(CancellationToken cancellationToken)
-    {
-        await EnterAsync(Fault);
-        return AheadOfClock;
-    }
-
-    public async ValueTask<CommandResult> CloseBooksAsync(LedgerName ledger, Timestamp before, CancellationToken cancellationToken)
-    {
-        await EnterAsync(Fault, new CloseBooks(before, IsSettled: true));
-        return Answer ?? await _ledgers.CloseBooksAsync(ledger, before, cancellationToken);
-    }
+    public ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
+        new(new ServiceStatus([new ProcessStatus(ProcessStatus.Server, Unavailable) { Warnings = Warnings }]));
 
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        LedgerName ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
+        LedgerName ledger, IReadOnlyList<Command> commands, BatchOptions? batch, CancellationToken cancellationToken)
     {
         if (Gate is { } gate)
         {
@@ -140,14 +130,36 @@ internal sealed class WatchedLedgers : ILedgerService, IAsyncDisposable
         }
 
         await EnterAsync(Fault, commands);
-        return Answer is { } answer ? [.. commands.Select(_ => answer)] : await _ledgers.SubmitAsync(ledger, commands, cancellationToken);
+        return Answer is { } answer
+            ? [.. commands.Select(_ => answer)]
+            : await _ledgers.SubmitAsync(ledger, commands, batch, cancellationToken);
     }
 
-    public async ValueTask<T> AskAsync<T>(LedgerName ledger, ILedgerQuestion<T> question, CancellationToken cancellationToken)
+    public async ValueTask<T> RunAsync<T>(Operation<T> operation, CancellationToken cancellationToken)
     {
-        _questions.Enqueue(question);
-        await EnterAsync(Fault ?? ReadFault);
-        return (T)Altered(question, await _ledgers.AskAsync(ledger, question, cancellationToken))!;
+        switch (operation)
+        {
+            // The gateway does not count this as a request either.
+            case ReadStamp:
+                return default!;
+            case CreateAndOpenLedger create:
+                await EnterAsync(Fault, create.Command);
+                var creation = await _ledgers.RunAsync(create, cancellationToken);
+                return (T)(object)(creation with { Result = Answer ?? creation.Result });
+            case AcceptClockJump:
+                await EnterAsync(Fault);
+                return (T)(object)AheadOfClock;
+            case CloseLedgerBooks close:
+                await EnterAsync(Fault, new CloseBooks(close.Before, IsSettled: true));
+                return (T)(object)(Answer ?? await _ledgers.RunAsync(close, cancellationToken));
+            case RunQuery<T> { Query: var query }:
+                _questions.Enqueue(query);
+                await EnterAsync(Fault ?? ReadFault);
+                return (T)Altered(query, await _ledgers.RunAsync(operation, cancellationToken))!;
+            default:
+                await EnterAsync(Fault ?? ReadFault);
+                return await _ledgers.RunAsync(operation, cancellationToken);
+        }
     }
 
     public async ValueTask DisposeAsync()

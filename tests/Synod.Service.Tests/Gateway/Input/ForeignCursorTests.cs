@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Synod.Engine.Hosts;
 using Synod.Engine.Ledgers;
 using Synod.Ledger;
 using Synod.Proofs;
@@ -69,9 +70,9 @@ public sealed class ForeignCursorTests : IAsyncLifetime
         _started.Push(ledgers);
         _started.Push(host);
         var filter = new EventFilter("", EventKinds.All);
-        var end = (await ledgers.Service.AskAsync(Name, new ReadEvents(filter, null, 1), default)).Next;
+        var end = (await ledgers.Service.RunAsync(Name, new ReadEvents(filter, null, 1), default)).Next;
 
-        var page = await ledgers.Service.AskAsync(Name, new ReadEvents(filter, [end[0] + 5], 1) { MayMoveBack = true }, default);
+        var page = await ledgers.Service.RunAsync(Name, new ReadEvents(filter, [end[0] + 5], 1) { MayMoveBack = true }, default);
 
         Assert.Equal(end, page.Next);
         Assert.Empty(page.Events);
@@ -120,8 +121,8 @@ public sealed class ForeignCursorTests : IAsyncLifetime
         _started.Push(ledgers);
         _started.Push(own);
         var webhook = new Webhook("orders", "https://example.com/", new EventFilter("", EventKinds.All), HasReceipts: false);
-        var state = (await ledgers.Service.Webhooks!.CreateAsync(Name, webhook, default)).State!;
-        var page = await ledgers.Service.AskAsync(Name, new ReadEvents(webhook.Filter, [], 1), default);
+        var state = (await ledgers.Service.Facts.Webhooks!.CreateAsync(Name, webhook, default)).State!;
+        var page = await ledgers.Service.RunAsync(Name, new ReadEvents(webhook.Filter, [], 1), default);
         var message = await new WebhookMessages(ledgers.Service, Name).WriteAsync(state, page.Events[0], page.Next, default);
         var sent = JsonSerializer.Deserialize<JsonElement>(message.Body);
         var other = await StartAsync(shards: 1, payments: 9);

@@ -161,7 +161,7 @@ public sealed class FairnessTests : IAsyncLifetime
         await StartAsync(new GatewayOptions { MaxScans = 1 }, opens: false);
         var (first, second) = (new GatewayCall(RequestOf("loud", "GET")), new GatewayCall(RequestOf("loud", "GET")));
         await first.Turn.TakeAsync(LedgerName.Directory, "loud");
-        var scan = second.AskInTurnAsync(LedgerName.Directory, new ReadJournal(default, null, 1, null));
+        var scan = second.RunInTurnAsync(LedgerName.Directory, new ReadJournal(default, null, 1, null));
 
         Revoke(second.Http);
         first.Turn.End();

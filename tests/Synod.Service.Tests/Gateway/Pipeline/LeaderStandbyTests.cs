@@ -42,7 +42,7 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
         await second.EndAsync();
         await first.LookAsync();
 
-        Assert.Null(first.Ledgers.Unavailable);
+        Assert.Null(first.Ledgers.Health.Unavailable);
         Assert.Equal(Bank, Assert.Single(await first.Ledgers.ListLedgersAsync(default)).Name);
         await first.CreateLedgerAsync("shop");
     }
@@ -57,11 +57,11 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
             () => second.Ledgers.RequireFormatAsync(13, "a test", default).AsTask());
         Assert.Equal(ProblemType.UpgradeIncomplete, ProblemMapper.ProblemOf(refused).Type);
         Assert.Equal(["server 1"], ProblemMapper.ProblemOf(refused).Processes);
-        Assert.Equal(12, (await second.Ledgers.StatusAsync(default)).Format);
+        Assert.Equal(12, (await second.Ledgers.Health.StatusAsync(default)).Format);
 
         await first.EndAsync();
         await second.Ledgers.RequireFormatAsync(13, "a test", default);
-        Assert.Equal(13, (await second.Ledgers.StatusAsync(default)).Format);
+        Assert.Equal(13, (await second.Ledgers.Health.StatusAsync(default)).Format);
     }
 
     // Regression: the first process got no request while the second one ran, so it did not notice that it was deposed.
@@ -97,11 +97,11 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
     {
         var (first, second, third) = (await StartAsync(), await StartAsync(), await StartAsync());
         await LookAllAsync(first, second, third);
-        Assert.Equal([false, false, true], new[] { first, second, third }.Select(host => host.Ledgers.Unavailable is null));
+        Assert.Equal([false, false, true], new[] { first, second, third }.Select(host => host.Ledgers.Health.Unavailable is null));
 
         await third.EndAsync();
         await LookAllAsync(first, second);
-        Assert.Equal([false, true], new[] { first, second }.Select(host => host.Ledgers.Unavailable is null));
+        Assert.Equal([false, true], new[] { first, second }.Select(host => host.Ledgers.Health.Unavailable is null));
 
         // The end of a process that stands by changes nothing.
         await first.EndAsync();
@@ -119,7 +119,7 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
         _processes[1] = alive with { IsAlive = false };
         await first.LookAsync();
         _processes[1] = alive;
-        Assert.Null(first.Ledgers.Unavailable);
+        Assert.Null(first.Ledgers.Health.Unavailable);
 
         await Assert.ThrowsAsync<UnavailableException>(async () => await second.Ledgers.ListLedgersAsync(default));
         await second.LookAsync();
@@ -140,7 +140,7 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
 
         Assert.Null(await first.Standby.LookAsync(default));
 
-        Assert.Equal(UnavailableReason.Fenced, first.Ledgers.Unavailable!.Reason);
+        Assert.Equal(UnavailableReason.Fenced, first.Ledgers.Health.Unavailable!.Reason);
     }
 
     [Fact]
@@ -154,8 +154,8 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
 
         await first.LookAsync();
 
-        Assert.Equal(UnavailableReason.Stopped, first.Ledgers.Unavailable!.Reason);
-        Assert.Contains("synod.json", first.Ledgers.Unavailable.Message, StringComparison.Ordinal);
+        Assert.Equal(UnavailableReason.Stopped, first.Ledgers.Health.Unavailable!.Reason);
+        Assert.Contains("synod.json", first.Ledgers.Health.Unavailable.Message, StringComparison.Ordinal);
         File.Move(kept, manifest);
         await first.LookAsync();
         await first.CreateLedgerAsync("bank");
@@ -163,8 +163,8 @@ public sealed class LeaderStandbyTests : IAsyncLifetime
 
     private static void AssertStandsBy(Host host)
     {
-        Assert.Equal(UnavailableReason.Standby, host.Ledgers.Unavailable!.Reason);
-        Assert.Null(host.Ledgers.Webhooks);
+        Assert.Equal(UnavailableReason.Standby, host.Ledgers.Health.Unavailable!.Reason);
+        Assert.Null(host.Ledgers.Facts.Webhooks);
         Assert.Empty(host.Standby.Shards);
     }
 

@@ -4,6 +4,8 @@ using Microsoft.AspNetCore.Http.Timeouts;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Synod.Engine.Hosts;
+using Synod.Engine.Ledgers;
 
 namespace Synod.Gateway.Tests;
 
@@ -81,7 +83,8 @@ public sealed class OwnMiddlewareTests
     public async Task The_mediators_container_has_the_logger_factory_that_MediatR_13_needs()
     {
         await using var ledgers = new WatchedLedgers();
-        await using var container = GatewayMediator.BuildContainer(ledgers, NullLoggerFactory.Instance);
+        var runner = new OperationRunner(ledgers, new MemoryBudget(limit: 0, TimeProvider.System));
+        await using var container = GatewayMediator.BuildContainer(runner, NullLoggerFactory.Instance);
 
         Assert.Same(NullLoggerFactory.Instance, container.GetService<ILoggerFactory>());
     }

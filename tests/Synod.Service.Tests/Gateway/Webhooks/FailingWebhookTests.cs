@@ -186,7 +186,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
     {
         await PayAsync([.. Enumerable.Range(0, 102).Select(n => $"t-{n}")]);
         var state = await FindAsync();
-        var events = (await _shared.AskAsync(Bank, new ReadEvents(state.Webhook.Filter, state.Progress.Next, 1_000), default)).Events;
+        var events = (await _shared.RunAsync(Bank, new ReadEvents(state.Webhook.Filter, state.Progress.Next, 1_000), default)).Events;
         FailedEvent[] refused = [.. events.Select(happened => FailedOf(happened, _time.GetUtcNow()))];
         Assert.Equal(100, await Webhooks.AddFailedAsync(Bank, state, refused[..101], default));
         Assert.Equal(0, await Webhooks.AddFailedAsync(Bank, state, refused[100..], default));
@@ -248,7 +248,7 @@ public sealed partial class FailingWebhookTests : IAsyncLifetime
     private async Task RefuseAsync(string id, DateTimeOffset since)
     {
         await PayAsync(id);
-        var events = await _shared.AskAsync(Bank, new ReadEvents((await FindAsync()).Webhook.Filter, [], 1_000), default);
+        var events = await _shared.RunAsync(Bank, new ReadEvents((await FindAsync()).Webhook.Filter, [], 1_000), default);
         Assert.Equal(1, await Webhooks.AddFailedAsync(Bank, await FindAsync(), [FailedOf(events.Events[^1], since)], default));
     }
 

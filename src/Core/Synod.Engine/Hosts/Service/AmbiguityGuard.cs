@@ -16,7 +16,7 @@ internal static class AmbiguityGuard
         commands is IAmbiguousCommands
         || (commands is not TransactionBatch { ArePostings: true } && Ambiguity.CandidatesIn(commands).Any());
 
-    /// <summary>Submits the commands like <see cref="ILedgerService.SubmitBatchAsync"/>, but refuses the ambiguous ones.</summary>
+    /// <summary>Refuses the ambiguous commands, and submits the others. An atomic batch is refused as a whole.</summary>
     public static async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         LedgerShards ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {
@@ -104,7 +104,7 @@ internal static class AmbiguityGuard
     {
         return command switch
         {
-            OpenAccount open => await ledger.AskAsync(new FindAccount(open.Id), cancellationToken) is not null,
+            OpenAccount open => await ledger.RunAsync(new FindAccount(open.Id), cancellationToken) is not null,
             SubmitTransaction submit => await FindAsync(submit.Id) is not null,
             CapturePending capture => await FindAsync(capture.Id) is not null,
             ReverseTransaction refund => await FindAsync(refund.Id) is not null,
@@ -113,7 +113,7 @@ internal static class AmbiguityGuard
             _ => false,
         };
 
-        ValueTask<TransactionView?> FindAsync(TransactionId id) => ledger.AskAsync(new FindTransaction(id, consistency), cancellationToken);
+        ValueTask<TransactionView?> FindAsync(TransactionId id) => ledger.RunAsync(new FindTransaction(id, consistency), cancellationToken);
     }
 
     private static async ValueTask<HashSet<AccountId>> FindDebitNormalAsync(

@@ -81,7 +81,7 @@ internal sealed partial class Fencing(
     /// <summary>The health warnings of fencing: the reason for a fence, the warnings of the last round, and a failure to poll.</summary>
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence)), .. _failures.Troubles];
 
-    /// <inheritdoc cref="ILedgerService.Role"/>
+    /// <inheritdoc cref="IServiceHealth.Role"/>
     public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Observe(ChainSummary.Of)));
 
     private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));

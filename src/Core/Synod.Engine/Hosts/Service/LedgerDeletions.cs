@@ -31,7 +31,8 @@ public sealed partial class LedgerDeletions
     }
 
     /// <summary>Returns all ledgers, including deleted ones, sorted by name.</summary>
-    public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) => _service.ListAllAsync(cancellationToken);
+    public ValueTask<IReadOnlyList<LedgerInfo>> ListAsync(CancellationToken cancellationToken) =>
+        _service.RunAsync(new ListEveryLedger(), cancellationToken);
 
     /// <summary>
     /// Returns the status of a ledger's deletion. A ledger whose deletion was never begun is reported as open, at step 0.
@@ -118,7 +119,7 @@ public sealed partial class LedgerDeletions
 
     /// <summary>Looks up a ledger in any state of deletion. It throws for a ledger that does not exist or can never be deleted.</summary>
     private async Task<LedgerInfo> ReadAsync(LedgerName name, CancellationToken cancellationToken) =>
-        await _service.FindLedgersAsync(ListLedgers.Named(name), cancellationToken) switch
+        await _service.RunAsync(new SearchLedgers(ListLedgers.Named(name)), cancellationToken) switch
         {
             _ when name == LedgerName.Directory => throw Conflict($"The ledger '{name}' lists the ledgers, and cannot be deleted."),
             [{ Members: not null }] => throw Conflict($"The ledger '{name}' belongs to a consortium, and cannot be deleted."),

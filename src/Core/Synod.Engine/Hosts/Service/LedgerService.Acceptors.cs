@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Synod.Consensus;
 using Synod.Engine.Ports;
 using Synod.Engine.Shards;
 using Synod.Engine.Votes;
@@ -10,18 +9,10 @@ namespace Synod.Engine.Hosts;
 /// <content>Reading the acceptors' votes, and carrying out a change of the set of acceptors (docs/internals/acceptors.md).</content>
 public abstract partial class LedgerService
 {
-    private VoteInspector Inspector => field ??= DeletionPorts is { } ports
+    internal VoteInspector Inspector => field ??= DeletionPorts is { } ports
         ? new VoteInspector(ports.Acceptors, ports.Time)
         : throw new UnavailableException(
             UnavailableReason.Follower, "A read replica copies blocks without their votes. Ask the service that it follows.");
-
-    /// <inheritdoc/>
-    public ValueTask<BlockVotes?> ReadVotesAsync(ShardKey shard, ulong height, CancellationToken cancellationToken) =>
-        AnswerAsync(async () =>
-        {
-            ThrowIfDeleted(shard.Ledger);
-            return await Inspector.ReadAsync(shard, new Slot(height)).WaitAsync(cancellationToken);
-        });
 
     /// <summary>
     /// Runs the loop that keeps this process's view of the store's <see cref="AcceptorPlan"/> (the record of which acceptors it has) up to
@@ -72,7 +63,7 @@ public abstract partial class LedgerService
         var rows = plan.Stage == ChangeStage.Copying ? Alarms?.Rows : null;
         var awake = rows is null ? [] : (await ListAwakeAsync(cancellationToken)).Select(ledger => ledger.Name).ToHashSet();
         var query = new ListLedgers(StoreAlarms.HeadsPerPage, States: ListLedgers.AllStates);
-        while (await FindLedgersAsync(query, cancellationToken) is [.., var last] page)
+        while (await RunAsync(new SearchLedgers(query), cancellationToken) is [.., var last] page)
         {
             var heads = rows is null ? [] : await rows.ReadHeadsAsync(query.After, cancellationToken);
             var asleep = heads.Where(head => !awake.Contains(head.Ledger)).ToDictionary(head => head.Ledger);

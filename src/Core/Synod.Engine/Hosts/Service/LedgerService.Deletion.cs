@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Synod.Engine.Ports;
-using Synod.Engine.Shards;
 
 namespace Synod.Engine.Hosts;
 
@@ -11,7 +10,7 @@ public abstract partial class LedgerService
     private readonly ConcurrentDictionary<LedgerName, bool> _deleted = new();
     private volatile DeletionLoop? _keeper;
 
-    /// <inheritdoc/>
+    /// <summary>The steps of deleting a ledger.</summary>
     public LedgerDeletions Deletions => field ??= new LedgerDeletions(this, Directory, DeletionPorts);
 
     /// <summary>The health warnings about deletions that this process is failing to complete.</summary>
@@ -21,7 +20,7 @@ public abstract partial class LedgerService
     protected virtual DeletionPorts? DeletionPorts => null;
 
     /// <summary>The deleted ledgers that this process still serves reads for, as a read replica can be told to do.</summary>
-    private protected virtual IReadOnlyList<LedgerName> Kept => [];
+    internal virtual IReadOnlyList<LedgerName> Kept => [];
 
     /// <summary>
     /// Runs the <see cref="DeletionLoop"/>, which drops this process's data of deleted ledgers. While this process leads the ledger
@@ -44,13 +43,6 @@ public abstract partial class LedgerService
         }
     }
 
-    /// <summary>Returns all ledgers, including deleted ones, after confirming the leader of the ledger directory.</summary>
-    internal ValueTask<IReadOnlyList<LedgerInfo>> ListAllAsync(CancellationToken cancellationToken) => AnswerAsync(async () =>
-    {
-        await Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
-        return await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
-    });
-
     /// <summary>Remembers that a ledger is deleted, so that this process refuses further requests for it.</summary>
     internal void NoteTombstone(LedgerName ledger) => _deleted[ledger] = true;
 
@@ -62,7 +54,7 @@ public abstract partial class LedgerService
     /// <summary>Ends this process's shards of a deleted ledger permanently, and waits until they stop writing. Idempotent.</summary>
     protected virtual Task CloseAsync(LedgerName ledger) => Task.CompletedTask;
 
-    private protected void ThrowIfDeleted(LedgerName ledger)
+    internal void ThrowIfDeleted(LedgerName ledger)
     {
         if (_deleted.ContainsKey(ledger))
         {

@@ -1,4 +1,3 @@
-using Synod.Engine.Ledgers;
 using Synod.Engine.Ports;
 using Synod.Engine.Shards;
 using Synod.Proofs;
@@ -13,43 +12,18 @@ public abstract partial class LedgerService
 {
     // The ledger in which read replicas register for all ledgers; null unless ledgers sleep. This process's view of the ledger directory
     // may be out of date, so this may be a ledger that is being purged.
-    private LedgerInfo? RegistryLedger => Alarms is null ? null : Census?.OldestOpen;
+    internal LedgerInfo? RegistryLedger => Alarms is null ? null : Census?.OldestOpen;
 
-    /// <inheritdoc/>
-    public async ValueTask<bool> NoteFollowerAsync(LedgerName ledger, NoteFollower note, bool readsAll, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (readsAll && RegistryLedger is { } noting)
-            {
-                return await AskAsync(noting.Name, note with { IsOfAll = true }, cancellationToken);
-            }
-        }
-        catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
-        {
-            // Register in the requested ledger instead. An unavailable oldest ledger must not stop the replica from copying the others.
-        }
-
-        return await AskAsync(ledger, note, cancellationToken);
-    }
-
-    /// <inheritdoc/>
-    public ValueTask<IReadOnlyList<KnownFollower>> ListFollowersAsync(
-        LedgerName ledger, ListReplicas list, CancellationToken cancellationToken) => AnswerAsync<IReadOnlyList<KnownFollower>>(async () =>
-    {
-        var found = await FindAsync(ledger, cancellationToken);
-        var own = await found.Shards[0].RunAsync(ListSettings.Instance, cancellationToken);
-        var noting = RegistryLedger;
-        var ofAll = noting is null ? [] : NotesOfAll(await ReadListOrCopyAsync(noting, cancellationToken));
-        return list.SelectFrom(own.Concat(ofAll), found.Time.GetUtcNow());
-    });
+    /// <summary>Reads the registrations of the read replicas that are registered for all ledgers.</summary>
+    internal async ValueTask<Setting[]> ReadNotesOfAllAsync(CancellationToken cancellationToken) =>
+        RegistryLedger is { } registry ? NotesOfAll(await ReadListOrCopyAsync(registry, cancellationToken)) : [];
 
     /// <summary>
     /// Returns the addresses of a ledger's read replicas. For a deleted ledger, it returns those of the oldest remaining ledger.
     /// </summary>
     internal async Task<string[]> ListCopiesAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
         (ledger.IsDeleted ? Census?.OldestOpen : ledger) is { } noting
-            ? [.. (await ListFollowersAsync(noting.Name, new ListReplicas(), cancellationToken)).Select(follower => follower.Address)]
+            ? [.. (await RunAsync(new ListReplicas(noting.Name), cancellationToken)).Select(follower => follower.Address)]
             : [];
 
     /// <summary>

@@ -119,7 +119,7 @@ public abstract partial class LedgerService
     }
 
     /// <summary>The ledgers that have an awake shard.</summary>
-    private async Task<IEnumerable<LedgerInfo>> ListAwakeAsync(CancellationToken cancellationToken)
+    internal async Task<IEnumerable<LedgerInfo>> ListAwakeAsync(CancellationToken cancellationToken)
     {
         if (Alarms is not { } watch)
         {

@@ -7,7 +7,7 @@ namespace Synod.Engine.Hosts;
 public sealed partial class LocalLedgers
 {
     /// <inheritdoc/>
-    protected override FormatGate Format => _parts.Format;
+    protected internal override FormatGate Format => _parts.Format;
 
     // Lists the other live servers of this store. Servers do not exchange their versions, so each is reported without one, and counts as
     // possibly too old for a new store format.

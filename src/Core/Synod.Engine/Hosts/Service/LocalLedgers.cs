@@ -136,7 +136,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     protected override ICheckpointSigner Signer => _ports.Signer;
 
     /// <inheritdoc/>
-    protected override IShard Directory => _directory;
+    protected internal override IShard Directory => _directory;
 
     /// <inheritdoc/>
     protected override IEnumerable<Shard> LedHere =>
@@ -319,7 +319,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _ledgers.TryGetValue(name, out var ledger) && !ledger.IsClosed ? ledger.Router : null;
 
     /// <inheritdoc/>
-    protected override async Task<LedgerShards> OpenAsync(LedgerInfo info)
+    protected internal override async Task<LedgerShards> OpenAsync(LedgerInfo info)
     {
         OpenLedger ledger;
         await _opening.WaitAsync();

@@ -18,7 +18,7 @@ public static class ReleasedRetries
         ReleasedPending.RefusalOf(transaction.Creation.Id, transaction.Resolution);
 
     /// <summary>Awaits the results of commands, and returns them with a refusal in place of each such retry.</summary>
-    public static async ValueTask<IReadOnlyList<CommandResult>> RefuseAsync(
+    internal static async ValueTask<IReadOnlyList<CommandResult>> RefuseAsync(
         ILedgerService ledgers, LedgerName ledger, IReadOnlyList<Command> commands, bool isAtomic,
         ValueTask<IReadOnlyList<CommandResult>> submission, CancellationToken cancellationToken)
     {
@@ -81,7 +81,7 @@ public static class ReleasedRetries
         try
         {
             // The shard's leader has just responded to the retry, so its state needs no further confirmation.
-            var view = await ledgers.AskAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken);
+            var view = await ledgers.RunAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken);
             return ReleasedPending.RefusalOf(id, view?.Resolution) is { } refusal ? new CommandResult.Refused(refusal) : null;
         }
         catch (UnavailableException e)

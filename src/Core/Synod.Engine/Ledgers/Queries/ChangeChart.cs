@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Revision">
 /// The revision on which the caller based the change, which is refused if the chart has changed since; null for any.
 /// </param>
-public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) : ILedgerQuestion<ChartView>
+public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) : ILedgerQuery<ChartView>
 {
     /// <summary>The declaration that makes this change, and is recorded with it; null for any other change.</summary>
     public ChartDeclaration? Declaration { get; init; }
@@ -20,9 +20,12 @@ public sealed record ChangeChart(IReadOnlyList<ChartRule> Rules, int? Revision) 
     /// <inheritdoc/>
     public string Kind => IsEdit ? "change-chart" : "declare-chart";
 
+    /// <inheritdoc/>
+    public bool IsWrite => true;
+
     private bool IsEdit => Declaration is null && !Releases;
 
-    async ValueTask<ChartView> ILedgerQuestion<ChartView>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<ChartView> ILedgerQuery<ChartView>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.Info.Name == LedgerName.Directory)
         {

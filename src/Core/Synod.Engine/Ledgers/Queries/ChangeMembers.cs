@@ -11,12 +11,12 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="Members">The new member list as text, with addresses; null to cancel a planned change.</param>
 /// <param name="IsAfterStop">True if the ledger has halted because the current members can no longer decide blocks.</param>
-public sealed record ChangeMembers(string? Members, bool IsAfterStop = false) : ILedgerQuestion<ConsortiumView?>
+public sealed record ChangeMembers(string? Members, bool IsAfterStop = false) : ILedgerQuery<ConsortiumView?>
 {
     /// <inheritdoc/>
     public string Kind => "change-members";
 
-    ValueTask<ConsortiumView?> ILedgerQuestion<ConsortiumView?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    ValueTask<ConsortiumView?> ILedgerQuery<ConsortiumView?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger is { Info.Members: not null, Shards: [Shard shard] }
             ? MemberRole.Of(shard).ChangeMembersAsync(Members is null ? null : MemberList.Parse(Members), IsAfterStop)
             : default;

@@ -12,12 +12,12 @@ namespace Synod.Engine.Ledgers;
 [WireName("find-account")]
 public sealed record FindAccount(
     [Field(1)] AccountId Id, [Field(2)] AsOf? AsOf = null, [Field(3)] ReadConsistency Consistency = ReadConsistency.Strong)
-    : ShardOperation<AccountView?>, ILedgerQuestion<AccountView?>
+    : ShardOperation<AccountView?>, ILedgerQuery<AccountView?>
 {
     /// <inheritdoc/>
     public string Kind => "find-account";
 
-    async ValueTask<AccountView?> ILedgerQuestion<AccountView?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<AccountView?> ILedgerQuery<AccountView?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var shard = ledger.ShardOf(Id);
         if (Consistency == ReadConsistency.Local)

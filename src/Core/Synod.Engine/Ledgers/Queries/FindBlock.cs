@@ -7,7 +7,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Height">The block's height.</param>
 [WireName("find-block")]
 public sealed record FindBlock([Field(1)] int Shard, [Field(2)] ulong Height)
-    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuery<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-block";
@@ -15,7 +15,7 @@ public sealed record FindBlock([Field(1)] int Shard, [Field(2)] ulong Height)
     /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
-    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuery<ReadOnlyMemory<byte>?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 

@@ -11,7 +11,7 @@ namespace Synod.Engine.Ledgers;
 /// </param>
 [WireName("find-checkpoint")]
 public sealed record FindCheckpoint([Field(1)] int Shard, [Field(2)] Timeline? Log = null)
-    : ShardOperation<string?>, ILedgerQuestion<string?>
+    : ShardOperation<string?>, ILedgerQuery<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-checkpoint";
@@ -19,7 +19,7 @@ public sealed record FindCheckpoint([Field(1)] int Shard, [Field(2)] Timeline? L
     /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
-    async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    async ValueTask<string?> ILedgerQuery<string?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
     internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)

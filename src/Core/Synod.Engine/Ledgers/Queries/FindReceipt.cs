@@ -12,12 +12,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Of">Which of the transaction's entries to prove.</param>
 [WireName("find-receipt")]
 public sealed record FindReceipt([Field(1)] TransactionId Id, [Field(2)] ReceiptOf Of = ReceiptOf.Latest)
-    : ShardOperation<string?>, ILedgerQuestion<string?>
+    : ShardOperation<string?>, ILedgerQuery<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-receipt";
 
-    async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<string?> ILedgerQuery<string?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         // First try without confirming leadership. A receipt of metadata skips this shortcut, because it must include the newest version.
         if (Of != ReceiptOf.Metadata && await FindPartsAsync(ledger, cancellationToken) is { } found)
@@ -87,12 +87,12 @@ public sealed record FindReceipt([Field(1)] TransactionId Id, [Field(2)] Receipt
 /// single-shard transaction cannot do that, since its entry names no assets.
 /// </summary>
 /// <param name="Id">The account.</param>
-public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuestion<string?>
+public sealed record FindOpeningReceipt(AccountId Id) : ILedgerQuery<string?>
 {
     /// <inheritdoc/>
     public string Kind => "find-opening-receipt";
 
-    async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    async ValueTask<string?> ILedgerQuery<string?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         await ledger.ShardOf(Id).RunAsync(new FindAccount(Id), cancellationToken) is { } view
             ? await FindEntryReceipt.OfChosenAsync(ledger.ShardOf(Id), view.Account.OpenedAt, cancellationToken)
             : null;

@@ -21,12 +21,12 @@ namespace Synod.Engine.Ledgers;
 [WireName("find-tile")]
 public sealed record FindTile(
     [Field(1)] int Shard, [Field(2)] int Level, [Field(3)] ulong Number, [Field(4)] int Width, [Field(5)] Timeline Log = default)
-    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuery<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-tile";
 
-    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuery<ReadOnlyMemory<byte>?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
@@ -70,7 +70,7 @@ public sealed record FindTile(
 /// </param>
 [WireName("find-entry-bundle")]
 public sealed record FindEntryBundle([Field(1)] int Shard, [Field(2)] ulong Number, [Field(3)] int Width, [Field(4)] Timeline Log = default)
-    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuery<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "find-entry-bundle";
@@ -78,7 +78,7 @@ public sealed record FindEntryBundle([Field(1)] int Shard, [Field(2)] ulong Numb
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuery<ReadOnlyMemory<byte>?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 

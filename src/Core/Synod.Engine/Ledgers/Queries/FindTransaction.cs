@@ -6,12 +6,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Id">The transaction.</param>
 /// <param name="Consistency">How current the answer must be.</param>
 public sealed record FindTransaction(TransactionId Id, ReadConsistency Consistency = ReadConsistency.Strong)
-    : ILedgerQuestion<TransactionView?>
+    : ILedgerQuery<TransactionView?>
 {
     /// <inheritdoc/>
     public string Kind => "find-transaction";
 
-    async ValueTask<TransactionView?> ILedgerQuestion<TransactionView?>.AnswerAsync(
+    async ValueTask<TransactionView?> ILedgerQuery<TransactionView?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (Consistency == ReadConsistency.Strong)

@@ -18,7 +18,7 @@ namespace Synod.Engine.Ledgers;
 public sealed record ListAccounts(
     [Field(1)] AccountFilter Filter, [Field(2)] AccountId? After, [Field(3)] int Limit, [Field(4)] string? Match = null,
     [Field(5)] int? LimitUsedPercent = null)
-    : ShardOperation<AccountList>, ILedgerQuestion<AccountList>
+    : ShardOperation<AccountList>, ILedgerQuery<AccountList>
 {
     /// <inheritdoc/>
     public string Kind => "list-accounts";
@@ -29,18 +29,18 @@ public sealed record ListAccounts(
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<AccountList> ILedgerQuestion<AccountList>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<AccountList> ILedgerQuery<AccountList>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ledger.RequireOnePerShard(Filter.Heights?.Count);
-        var pages = await Task.WhenAll(ledger.Shards.Select(shard => AskAsync(shard, ledger.Across, cancellationToken)));
+        var pages = await Task.WhenAll(ledger.Shards.Select(shard => ReadPageAsync(shard, ledger.Across, cancellationToken)));
         return AccountList.Merge(pages, Limit);
     }
 
-    private async Task<AccountList> AskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
+    private async Task<AccountList> ReadPageAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
         try
         {
-            return await ResolveAndAskAsync(shard, across, cancellationToken);
+            return await ResolveAndReadAsync(shard, across, cancellationToken);
         }
         catch (UnavailableException e) when (e.InnerException is LegsNotRecordedException)
         {
@@ -55,7 +55,7 @@ public sealed record ListAccounts(
     // legs are committed or released, and the page is read again if there were any. A leg that is new in a later read was not decided
     // before this call, so it can normally be ignored. The exception is a leg that replaces a pending transaction which was just released.
     // So another round follows if the page had legs of pending transactions.
-    private async Task<AccountList> ResolveAndAskAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
+    private async Task<AccountList> ResolveAndReadAsync(IShard shard, CrossShardLedger across, CancellationToken cancellationToken)
     {
         // The rounds are limited, so that a busy shard cannot delay the list forever. If a pending transaction is replaced after the last
         // round, its replacement shows as a prepared leg (an amount set aside, outside the account's totals).

@@ -11,7 +11,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Limit">At most this many grants, 1 to 1,000.</param>
 [WireName("list-grants")]
 public sealed record ListGrants([Field(1)] GrantFilter Filter, [Field(2)] GrantPlace? After, [Field(3)] int Limit)
-    : ShardOperation<GrantList>, ILedgerQuestion<GrantList>
+    : ShardOperation<GrantList>, ILedgerQuery<GrantList>
 {
     /// <summary>The maximum number of accounts with grants (credits that expire) that one page examines on each shard.</summary>
     internal const int MaxHolders = 10_000;
@@ -22,7 +22,7 @@ public sealed record ListGrants([Field(1)] GrantFilter Filter, [Field(2)] GrantP
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    async ValueTask<GrantList> ILedgerQuestion<GrantList>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<GrantList> ILedgerQuery<GrantList>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Limit, ReadStatement.MaxLimit);

@@ -7,12 +7,12 @@ namespace Synod.Engine.Ledgers;
 /// (docs/reference/formats.md, "Change of key").
 /// </summary>
 [WireName("list-key-changes")]
-public sealed record ListKeyChanges : ShardOperation<IReadOnlyList<string>>, ILedgerQuestion<IReadOnlyList<string>>
+public sealed record ListKeyChanges : ShardOperation<IReadOnlyList<string>>, ILedgerQuery<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-key-changes";
 
-    async ValueTask<IReadOnlyList<string>> ILedgerQuestion<IReadOnlyList<string>>.AnswerAsync(
+    async ValueTask<IReadOnlyList<string>> ILedgerQuery<IReadOnlyList<string>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         [.. (await ledger.RunOnEachAsync(this, cancellationToken)).SelectMany(notes => notes)];
 

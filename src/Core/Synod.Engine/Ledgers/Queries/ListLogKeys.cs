@@ -7,14 +7,14 @@ namespace Synod.Engine.Ledgers;
 /// ledger the query throws a <see cref="RefusedException"/>.
 /// </summary>
 [WireName("list-log-keys")]
-public sealed record ListLogKeys : ShardOperation<string>, ILedgerQuestion<string>
+public sealed record ListLogKeys : ShardOperation<string>, ILedgerQuery<string>
 {
     internal const string NotInConsortium = "The ledger of a consortium has no witnesses: its members cosign each block.";
 
     /// <inheritdoc/>
     public string Kind => "list-log-keys";
 
-    async ValueTask<string> ILedgerQuestion<string>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    async ValueTask<string> ILedgerQuery<string>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.Info.Members is null
             ? string.Concat(await ledger.RunOnEachAsync(this, cancellationToken))
             : throw new RefusedException(new(RefusalCode.LedgerConflict, NotInConsortium));

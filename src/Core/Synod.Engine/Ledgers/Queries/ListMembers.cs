@@ -4,11 +4,11 @@ using Synod.Engine.Shards;
 namespace Synod.Engine.Ledgers;
 
 /// <summary>The members of a consortium ledger, as this process sees them; null for a ledger of one organisation.</summary>
-public sealed record ListMembers : ILedgerQuestion<ConsortiumView?>
+public sealed record ListMembers : ILedgerQuery<ConsortiumView?>
 {
     /// <inheritdoc/>
     public string Kind => "list-members";
 
-    ValueTask<ConsortiumView?> ILedgerQuestion<ConsortiumView?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    ValueTask<ConsortiumView?> ILedgerQuery<ConsortiumView?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         new((ledger.Shards[0] as Shard)?.Consortium);
 }

@@ -11,12 +11,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Limit">At most this many, 1 to <see cref="ReadStatement.MaxLimit"/>.</param>
 [WireName("list-stated-balances")]
 public sealed record ListStatedBalances([Field(1)] AccountId Id, [Field(2)] ulong? Before, [Field(3)] int Limit)
-    : ShardOperation<StatementPage?>, ILedgerQuestion<StatementPage?>
+    : ShardOperation<StatementPage?>, ILedgerQuery<StatementPage?>
 {
     /// <inheritdoc/>
     public string Kind => "list-stated-balances";
 
-    ValueTask<StatementPage?> ILedgerQuestion<StatementPage?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    ValueTask<StatementPage?> ILedgerQuery<StatementPage?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 
     internal override async ValueTask<StatementPage?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)

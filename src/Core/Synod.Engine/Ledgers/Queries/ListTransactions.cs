@@ -19,7 +19,7 @@ namespace Synod.Engine.Ledgers;
 public sealed record ListTransactions(
     [Field(1)] TransactionFilter Filter, [Field(2)] ChainPlace? After, [Field(3)] int Limit, [Field(4)] TransactionId? PartOf = null,
     [Field(5)] bool PostedAmounts = false)
-    : ShardOperation<TransactionList>, ILedgerQuestion<TransactionList>
+    : ShardOperation<TransactionList>, ILedgerQuery<TransactionList>
 {
     /// <inheritdoc/>
     public string Kind => "list-transactions";
@@ -30,7 +30,7 @@ public sealed record ListTransactions(
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<TransactionList> ILedgerQuestion<TransactionList>.AnswerAsync(
+    async ValueTask<TransactionList> ILedgerQuery<TransactionList>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         ledger.RequireOnePerShard(Filter.Heights?.Count);

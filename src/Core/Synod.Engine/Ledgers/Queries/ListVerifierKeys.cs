@@ -5,7 +5,7 @@ namespace Synod.Engine.Ledgers;
 
 /// <summary>The verifier keys of the ledger's shards, in the order of the shards.</summary>
 [WireName("list-verifier-keys")]
-public sealed record ListVerifierKeys : ShardOperation<string>, ILedgerQuestion<IReadOnlyList<string>>
+public sealed record ListVerifierKeys : ShardOperation<string>, ILedgerQuery<IReadOnlyList<string>>
 {
     /// <inheritdoc/>
     public string Kind => "list-keys";
@@ -13,7 +13,7 @@ public sealed record ListVerifierKeys : ShardOperation<string>, ILedgerQuestion<
     /// <summary>False: an audit sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
-    async ValueTask<IReadOnlyList<string>> ILedgerQuestion<IReadOnlyList<string>>.AnswerAsync(
+    async ValueTask<IReadOnlyList<string>> ILedgerQuery<IReadOnlyList<string>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) => await ledger.RunOnEachAsync(this, cancellationToken);
 
     internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)

@@ -14,7 +14,7 @@ namespace Synod.Engine.Ledgers;
 /// Where the proof's history starts: the position in the shard's tree of an earlier recorded balance, or 0 for the account's opening. Null
 /// proves the balance alone.
 /// </param>
-public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<BalanceProof?>
+public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<BalanceProof?>
 {
     private const int LinesAtOnce = 1_000;
     private const int ReceiptsAtOnce = 64;
@@ -25,10 +25,10 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuestion<B
     /// <inheritdoc/>
     public string Kind => "prove-balance";
 
-    async ValueTask<BalanceProof?> ILedgerQuestion<BalanceProof?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<BalanceProof?> ILedgerQuery<BalanceProof?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         // This strong read first posts the account's parts of any cross-shard transactions that other shards have decided.
-        if (await ledger.AskAsync(new FindAccount(Id), cancellationToken) is not { } view)
+        if (await ledger.RunAsync(new FindAccount(Id), cancellationToken) is not { } view)
         {
             return null;
         }

@@ -17,7 +17,7 @@ namespace Synod.Engine.Ledgers;
 /// </param>
 [WireName("prove-checkpoint")]
 public sealed record ProveCheckpoint([Field(1)] int Shard, [Field(2)] ulong OldSize, [Field(3)] ulong? Height = null)
-    : ShardOperation<string?>, ILedgerQuestion<string?>
+    : ShardOperation<string?>, ILedgerQuery<string?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-checkpoint";
@@ -25,7 +25,7 @@ public sealed record ProveCheckpoint([Field(1)] int Shard, [Field(2)] ulong OldS
     /// <summary>False: a read replica sends this query to every ledger, and that must not keep idle ledgers awake.</summary>
     public override bool IsUse => false;
 
-    async ValueTask<string?> ILedgerQuestion<string?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    async ValueTask<string?> ILedgerQuery<string?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
     internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)

@@ -12,12 +12,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="MayState">
 /// True to write the entry that records the balance, unless one was already written under the current signing key.
 /// </param>
-public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool MayState) : ILedgerQuestion<ClosedBalanceProof?>
+public sealed record ProveClosedBalance(AccountId Id, Timestamp Before, bool MayState) : ILedgerQuery<ClosedBalanceProof?>
 {
     /// <inheritdoc/>
     public string Kind => "prove-closed-balance";
 
-    async ValueTask<ClosedBalanceProof?> ILedgerQuestion<ClosedBalanceProof?>.AnswerAsync(
+    async ValueTask<ClosedBalanceProof?> ILedgerQuery<ClosedBalanceProof?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         await ledger.ConfirmAsync(cancellationToken);

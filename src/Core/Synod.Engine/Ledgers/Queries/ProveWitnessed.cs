@@ -8,7 +8,7 @@ namespace Synod.Engine.Ledgers;
 /// Rebuilds a receipt or a balance proof so that each of its entries is proved against a checkpoint that a quorum of witnesses has
 /// cosigned. The query waits for those cosignatures.
 /// </summary>
-public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
+public sealed class ProveWitnessed : ILedgerQuery<WitnessedProof>
 {
     private const int PartsAtOnce = 64;
 
@@ -34,7 +34,7 @@ public sealed class ProveWitnessed : ILedgerQuestion<WitnessedProof>
     /// </summary>
     public ProveWitnessed Newest() => new(_parts.GroupBy(part => part.Shard).Select(parts => parts.Max()));
 
-    async ValueTask<WitnessedProof> ILedgerQuestion<WitnessedProof>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<WitnessedProof> ILedgerQuery<WitnessedProof>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.Info.Members is not null)
         {

@@ -7,7 +7,7 @@ namespace Synod.Engine.Ledgers;
 /// arrived. The result has null for each account that does not exist.
 /// </summary>
 /// <param name="Ids">The accounts.</param>
-public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestion<IReadOnlyList<AccountView?>>
+public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuery<IReadOnlyList<AccountView?>>
 {
     /// <summary>The maximum number of accounts in one HTTP request.</summary>
     public const int MaxIds = 100;
@@ -15,7 +15,7 @@ public sealed record ReadAccounts(IReadOnlyList<AccountId> Ids) : ILedgerQuestio
     /// <inheritdoc/>
     public string Kind => "read-accounts";
 
-    async ValueTask<IReadOnlyList<AccountView?>> ILedgerQuestion<IReadOnlyList<AccountView?>>.AnswerAsync(
+    async ValueTask<IReadOnlyList<AccountView?>> ILedgerQuery<IReadOnlyList<AccountView?>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         var unrecorded = new UnrecordedLegs(ledger.Across);

@@ -21,7 +21,7 @@ namespace Synod.Engine.Ledgers;
 public sealed record ReadBalanceHistory(
     [Field(1)] AccountId Id, [Field(2)] bool IsByMonth, [Field(3)] DateRange Dates, [Field(4)] int Limit, [Field(5)] string TimeZone,
     [Field(6)] ulong? Before = null, [Field(7)] ulong? Height = null)
-    : ShardOperation<BalanceHistory?>, ILedgerQuestion<BalanceHistory?>
+    : ShardOperation<BalanceHistory?>, ILedgerQuery<BalanceHistory?>
 {
     // Into how many parts a round splits a range of periods. More parts need fewer rounds, but more dates if postings are rare.
     private const int Parts = 4;
@@ -35,8 +35,8 @@ public sealed record ReadBalanceHistory(
     public override bool IsLong => true;
 
     // The strong read first posts the account's parts of any cross-shard transactions that other shards have decided.
-    async ValueTask<BalanceHistory?> ILedgerQuestion<BalanceHistory?>.AnswerAsync(
-        LedgerShards ledger, CancellationToken cancellationToken) => await ledger.AskAsync(new FindAccount(Id), cancellationToken) is null
+    async ValueTask<BalanceHistory?> ILedgerQuery<BalanceHistory?>.ExecuteAsync(
+        LedgerShards ledger, CancellationToken cancellationToken) => await ledger.RunAsync(new FindAccount(Id), cancellationToken) is null
         ? null
         : await ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 

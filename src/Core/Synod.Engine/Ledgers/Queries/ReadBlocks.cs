@@ -9,7 +9,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Wait">How long to wait for that block.</param>
 [WireName("read-blocks")]
 public sealed record ReadBlocks([Field(1)] int Shard, [Field(2)] ulong From, [Field(3)] TimeSpan Wait = default)
-    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuestion<ReadOnlyMemory<byte>?>
+    : ShardOperation<ReadOnlyMemory<byte>?>, ILedgerQuery<ReadOnlyMemory<byte>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-blocks";
@@ -20,7 +20,7 @@ public sealed record ReadBlocks([Field(1)] int Shard, [Field(2)] ulong From, [Fi
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuestion<ReadOnlyMemory<byte>?>.AnswerAsync(
+    async ValueTask<ReadOnlyMemory<byte>?> ILedgerQuery<ReadOnlyMemory<byte>?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.FindShard(Shard) is not { } shard)

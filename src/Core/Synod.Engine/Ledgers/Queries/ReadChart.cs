@@ -3,12 +3,12 @@ using Synod.Engine.Shards;
 namespace Synod.Engine.Ledgers;
 
 /// <summary>A ledger's chart of accounts.</summary>
-public sealed record ReadChart : ILedgerQuestion<ChartView>
+public sealed record ReadChart : ILedgerQuery<ChartView>
 {
     /// <inheritdoc/>
     public string Kind => "read-chart";
 
-    async ValueTask<ChartView> ILedgerQuestion<ChartView>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<ChartView> ILedgerQuery<ChartView>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var charts = await ledger.RunOnEachAsync(new FindRecordedChart(), cancellationToken);
         var (first, declaration) = charts[0];

@@ -12,7 +12,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Limit">At most this many events, 1 to 1,000.</param>
 /// <param name="Wait">How long to wait for the first event if there is none yet.</param>
 public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, int Limit, TimeSpan Wait = default)
-    : ILedgerQuestion<EventPage>
+    : ILedgerQuery<EventPage>
 {
     // Timers count whole milliseconds, so a shorter wait would end at once and become a busy loop.
     private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(1);
@@ -26,7 +26,7 @@ public sealed record ReadEvents(EventFilter Filter, IReadOnlyList<ulong>? From, 
     /// </summary>
     public bool MayMoveBack { get; init; }
 
-    async ValueTask<EventPage> ILedgerQuestion<EventPage>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<EventPage> ILedgerQuery<EventPage>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var start = ledger.Time.GetTimestamp();
         var positions = From ?? await ledger.EndsAsync(cancellationToken);

@@ -13,7 +13,7 @@ namespace Synod.Engine.Ledgers;
 [WireName("read-journal")]
 public sealed record ReadJournal(
     [Field(1)] DateRange Dates, [Field(2)] ChainPlace? After, [Field(3)] int Limit, [Field(4)] IReadOnlyList<ulong>? Heights = null)
-    : ShardOperation<JournalPage>, ILedgerQuestion<JournalPage>
+    : ShardOperation<JournalPage>, ILedgerQuery<JournalPage>
 {
     /// <inheritdoc/>
     public string Kind => "read-journal";
@@ -24,7 +24,7 @@ public sealed record ReadJournal(
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<JournalPage> ILedgerQuestion<JournalPage>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<JournalPage> ILedgerQuery<JournalPage>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);
         ledger.RequireOnePerShard(Heights?.Count);

@@ -6,12 +6,12 @@ namespace Synod.Engine.Ledgers;
 /// A file of trusted keys that verifies every checkpoint of the ledger, old or new (docs/reference/formats.md, "Change of key").
 /// </summary>
 [WireName("read-key-history")]
-public sealed record ReadKeyHistory : ShardOperation<string>, ILedgerQuestion<string>
+public sealed record ReadKeyHistory : ShardOperation<string>, ILedgerQuery<string>
 {
     /// <inheritdoc/>
     public string Kind => "read-key-history";
 
-    async ValueTask<string> ILedgerQuestion<string>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
+    async ValueTask<string> ILedgerQuery<string>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         string.Concat(await ledger.RunOnEachAsync(this, cancellationToken));
 
     internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)

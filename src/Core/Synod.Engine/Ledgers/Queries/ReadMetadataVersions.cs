@@ -6,12 +6,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Id">The transaction.</param>
 [WireName("read-metadata-versions")]
 public sealed record ReadMetadataVersions([Field(1)] TransactionId Id)
-    : ShardOperation<IReadOnlyList<MetadataVersion>?>, ILedgerQuestion<IReadOnlyList<MetadataVersion>?>
+    : ShardOperation<IReadOnlyList<MetadataVersion>?>, ILedgerQuery<IReadOnlyList<MetadataVersion>?>
 {
     /// <inheritdoc/>
     public string Kind => "read-metadata-versions";
 
-    async ValueTask<IReadOnlyList<MetadataVersion>?> ILedgerQuestion<IReadOnlyList<MetadataVersion>?>.AnswerAsync(
+    async ValueTask<IReadOnlyList<MetadataVersion>?> ILedgerQuery<IReadOnlyList<MetadataVersion>?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         await ledger.ConfirmAsync(cancellationToken);

@@ -10,7 +10,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Past">The effective date, and how much of each shard's chain to include.</param>
 [WireName("read-past")]
 public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)] Past Past)
-    : ShardOperation<IReadOnlyList<AccountView?>>, ILedgerQuestion<PastAccounts>
+    : ShardOperation<IReadOnlyList<AccountView?>>, ILedgerQuery<PastAccounts>
 {
     /// <inheritdoc/>
     public string Kind => "read-past";
@@ -20,7 +20,7 @@ public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)
 
     // First waits until every shard's ledger time has reached the date. Transactions that are decided later are then effective after the
     // date, unless they are backdated.
-    async ValueTask<PastAccounts> ILedgerQuestion<PastAccounts>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<PastAccounts> ILedgerQuery<PastAccounts>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.Info.Name == LedgerName.Directory)
         {

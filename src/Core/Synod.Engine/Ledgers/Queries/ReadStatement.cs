@@ -19,7 +19,7 @@ namespace Synod.Engine.Ledgers;
 public sealed record ReadStatement(
     [Field(1)] AccountId Id, [Field(2)] ulong? Place, [Field(3)] int Limit, [Field(4)] bool IsOldestFirst = false,
     [Field(5)] DateRange? Dates = null, [Field(6)] ReadConsistency Consistency = ReadConsistency.Strong, [Field(7)] ulong? Height = null)
-    : ShardOperation<StatementPage?>, ILedgerQuestion<StatementPage?>
+    : ShardOperation<StatementPage?>, ILedgerQuery<StatementPage?>
 {
     /// <summary>The maximum number of lines in a page.</summary>
     public const int MaxLimit = 1_000;
@@ -30,7 +30,7 @@ public sealed record ReadStatement(
     /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
-    async ValueTask<StatementPage?> ILedgerQuestion<StatementPage?>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<StatementPage?> ILedgerQuery<StatementPage?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var shard = ledger.ShardOf(Id);
         var page = Consistency == ReadConsistency.Local

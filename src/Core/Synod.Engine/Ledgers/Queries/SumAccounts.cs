@@ -15,7 +15,7 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Match">Only accounts that fit this <see cref="IdPattern"/>; null for all.</param>
 [WireName("sum-accounts")]
 public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string? Match = null)
-    : ShardOperation<ShardSums>, ILedgerQuestion<IReadOnlyList<AccountSum>>
+    : ShardOperation<ShardSums>, ILedgerQuery<IReadOnlyList<AccountSum>>
 {
     /// <summary>The maximum value of <see cref="SumFilter.Parts"/>. No account id is long enough to have more parts.</summary>
     public const int MaxParts = AccountId.MaxLength;
@@ -41,7 +41,7 @@ public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string?
     public static bool AreBeginnings(IReadOnlyCollection<string?> texts) =>
         texts is { Count: <= MaxUnder } && texts.All(text => AccountId.TryParse(text, out _));
 
-    async ValueTask<IReadOnlyList<AccountSum>> ILedgerQuestion<IReadOnlyList<AccountSum>>.AnswerAsync(
+    async ValueTask<IReadOnlyList<AccountSum>> ILedgerQuery<IReadOnlyList<AccountSum>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (Filter.EffectiveFrom >= Filter.EffectiveBefore || Filter is { EffectiveFrom: not null, At: not null })

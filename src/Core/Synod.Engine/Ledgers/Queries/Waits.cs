@@ -9,12 +9,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Filter">Which events.</param>
 /// <param name="Empty">The reader's last page, which had no events.</param>
 /// <param name="Wait">How long to wait at most. It may end earlier.</param>
-public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan Wait) : ILedgerQuestion<IReadOnlyList<ulong>>
+public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan Wait) : ILedgerQuery<IReadOnlyList<ulong>>
 {
     /// <summary>The same kind as <see cref="ReadEvents"/>, so that latency alerts, which exclude that kind, ignore this wait too.</summary>
     public string Kind => "read-events";
 
-    ValueTask<IReadOnlyList<ulong>> ILedgerQuestion<IReadOnlyList<ulong>>.AnswerAsync(
+    ValueTask<IReadOnlyList<ulong>> ILedgerQuery<IReadOnlyList<ulong>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.Watch.WaitAsync(ledger, Filter, Empty, Wait, cancellationToken);
 }
@@ -26,12 +26,12 @@ public sealed record AwaitEvents(EventFilter Filter, EventPage Empty, TimeSpan W
 /// <param name="Shard">The shard's number.</param>
 /// <param name="Height">The block that the caller lacks.</param>
 /// <param name="Wait">How long to wait at most. It may end earlier.</param>
-public sealed record AwaitBlock(int Shard, ulong Height, TimeSpan Wait) : ILedgerQuestion<bool>
+public sealed record AwaitBlock(int Shard, ulong Height, TimeSpan Wait) : ILedgerQuery<bool>
 {
     /// <inheritdoc/>
     public string Kind => "read-blocks";
 
-    async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<bool> ILedgerQuery<bool>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         if (ledger.FindShard(Shard) is not { } shard)
         {

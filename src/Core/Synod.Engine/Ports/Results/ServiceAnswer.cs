@@ -40,18 +40,20 @@ internal static class ServiceAnswer
         {
             return await ask();
         }
-        catch (NoQuorumException e)
+        catch (Exception e) when (Translate(e) is { } unavailable)
         {
-            throw new UnavailableException(UnavailableReason.NoQuorum, e.Message, e);
-        }
-        catch (StoreException e)
-        {
-            throw Unavailable(e);
-        }
-        catch (ObjectDisposedException e)
-        {
-            // A host closes its ledgers without waiting for the reads that are in progress.
-            throw new UnavailableException(UnavailableReason.Draining, "The ledgers were closed in the meantime.", e);
+            throw unavailable;
         }
     }
+
+    /// <summary>The service's exception for the failure of a store, or for too few acceptors; null for any other exception.</summary>
+    internal static UnavailableException? Translate(Exception why) => why switch
+    {
+        NoQuorumException => new UnavailableException(UnavailableReason.NoQuorum, why.Message, why),
+        StoreException failure => Unavailable(failure),
+
+        // A host closes its ledgers without waiting for the reads that are in progress.
+        ObjectDisposedException => new UnavailableException(UnavailableReason.Draining, "The ledgers were closed in the meantime.", why),
+        _ => null,
+    };
 }

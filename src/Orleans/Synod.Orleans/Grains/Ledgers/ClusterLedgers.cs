@@ -44,18 +44,17 @@ internal sealed class ClusterLedgers(
         ?? await report.FindGapAsync(cancellationToken) ?? await lag.FindAsync(cancellationToken);
 
     public override async ValueTask<UnavailableException?> CheckVotingAsync(CancellationToken cancellationToken) =>
-        await base.CheckVotingAsync(cancellationToken) ?? fencing.Fencing?.Blocked ?? await lag.FindAtStartupAsync(cancellationToken);
-
-    public override UnavailableException? WhyNotVoting => parts.Ports.Mending?.WhyNotVoting;
+        await CheckAsync(cancellationToken) ?? parts.Ports.Mending?.WhyNotVoting ?? fencing.Fencing?.Blocked
+        ?? await lag.FindAtStartupAsync(cancellationToken);
 
     public override async ValueTask<ServiceStatus> StatusAsync(CancellationToken cancellationToken) =>
         AddSleep(await cluster.ReadAsync(cancellationToken)) with { Format = await parts.Format.TryReadAsync() };
 
-    protected override FormatGate Format => parts.Format;
+    protected internal override FormatGate Format => parts.Format;
 
     protected override ICheckpointSigner Signer => parts.Ports.Signer;
 
-    protected override IShard Directory => _directory;
+    protected internal override IShard Directory => _directory;
 
     protected override IEnumerable<Shard> LedHere => shards.LedHere;
 
@@ -75,7 +74,7 @@ internal sealed class ClusterLedgers(
     // Looks up a ledger in this silo's copy of the ledger directory (the list of ledgers), which may lack a recent deletion.
     protected override LedgerInfo? FindInCopy(LedgerName name) => shards.FindInCurrentCopy(name);
 
-    protected override Task<LedgerShards> OpenAsync(LedgerInfo info)
+    protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info)
     {
         var open = _open.GetOrAdd(info.Name, _ =>
         {
@@ -87,7 +86,7 @@ internal sealed class ClusterLedgers(
 
     protected override Shard? FindLed(ShardKey shard) => shards.FindLed(shard);
 
-    protected override Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => heads.ListAsync();
+    protected internal override Task<(LedShard[] Heads, bool Sleeps)> ListRecentAsync() => heads.ListAsync();
 
     protected override void ForgetUnused()
     {

@@ -11,7 +11,7 @@ internal sealed class ReportingBehavior<TRequest, TResponse>(ILogger<GatewayRequ
     public async Task<TResponse> Handle(
         TRequest request, RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken)
     {
-        using var report = new RequestReport(request, logger);
+        using var report = new RequestReport(request.Request, logger);
         try
         {
             var response = await next(cancellationToken);
@@ -23,19 +23,5 @@ internal sealed class ReportingBehavior<TRequest, TResponse>(ILogger<GatewayRequ
             report.Failed(e, cancellationToken);
             throw;
         }
-    }
-}
-
-/// <summary>Refuses a request that breaks a rule of its kind before the ledger sees it.</summary>
-internal sealed class ValidationBehavior<TRequest, TResponse> : IPipelineBehavior<TRequest, TResponse>
-    where TRequest : GatewayRequest
-{
-    public Task<TResponse> Handle(
-        TRequest request, RequestHandlerDelegate<TResponse> next, CancellationToken cancellationToken)
-    {
-        var errors = new InputErrors();
-        request.Check(errors);
-        errors.ThrowIfAny();
-        return next(cancellationToken);
     }
 }

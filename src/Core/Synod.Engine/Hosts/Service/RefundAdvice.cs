@@ -1,4 +1,6 @@
-namespace Synod.Gateway;
+using Synod.Engine.Ledgers;
+
+namespace Synod.Engine.Hosts;
 
 /// <summary>Explains how to refund a transaction again after its refund was reversed (docs/reference/api/transactions.md).</summary>
 /// <remarks>An instance serves one request, and reads each original once: that read walks all of its refunds.</remarks>
@@ -9,8 +11,24 @@ internal sealed class RefundAdvice(ILedgerService ledgers, LedgerName ledger)
 
     private readonly Dictionary<TransactionId, string?> _advice = [];
 
-    /// <summary>Adds the advice to a refusal that it applies to. Any other result is returned as it is.</summary>
-    public async ValueTask<CommandResult> AddAsync(Command command, CommandResult result, CancellationToken cancellationToken)
+    /// <summary>Awaits the results of commands, and returns them with the advice in each refusal that it applies to.</summary>
+    public async ValueTask<IReadOnlyList<CommandResult>> AddAsync(
+        IReadOnlyList<Command> commands, ValueTask<IReadOnlyList<CommandResult>> submission, CancellationToken cancellationToken)
+    {
+        var results = (await submission).ToArray();
+        for (var i = 0; i < results.Length; i++)
+        {
+            // The refusal of a whole batch is repeated for each item, and concerns only the one that it names.
+            if (results[i] is CommandResult.Refused { Why.Item: var faulty } && (faulty ?? i) == i)
+            {
+                results[i] = await AddToAsync(commands[i], results[i], cancellationToken);
+            }
+        }
+
+        return results;
+    }
+
+    private async ValueTask<CommandResult> AddToAsync(Command command, CommandResult result, CancellationToken cancellationToken)
     {
         if (command is not ReverseTransaction { Reverses: var original } asked
             || result is not CommandResult.Refused { Why: { Code: RefusalCode.AlreadyReversed or RefusalCode.AmountExceedsOriginal } why })
@@ -55,11 +73,11 @@ internal sealed class RefundAdvice(ILedgerService ledgers, LedgerName ledger)
         async ValueTask<bool> GrantsAllowReversalAsync(TransactionId id)
         {
             Command[] advised = [new ReverseTransaction(asked.Id, id) { PastOverdraft = true }];
-            return await ledgers.SubmitBatchAsync(ledger, advised, atomic: false, preview: true, cancellationToken)
+            return await ledgers.SubmitAsync(ledger, advised, new BatchOptions(IsAtomic: false, IsPreview: true), cancellationToken)
                 is [CommandResult.Previewed];
         }
 
         ValueTask<TransactionView?> FindAsync(TransactionId id) =>
-            ledgers.AskAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken);
+            ledgers.RunAsync(ledger, new FindTransaction(id, ReadConsistency.Local), cancellationToken);
     }
 }

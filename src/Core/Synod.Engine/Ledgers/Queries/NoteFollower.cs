@@ -4,32 +4,13 @@ using Synod.Engine.Shards;
 
 namespace Synod.Engine.Ledgers;
 
-/// <summary>Lists the read replicas that are registered with a ledger, sorted by address.</summary>
-/// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
-public sealed record ListReplicas(bool OnlyRecent = false) : ILedgerQuestion<IReadOnlyList<KnownFollower>>
-{
-    /// <inheritdoc/>
-    public string Kind => "list-followers";
-
-    async ValueTask<IReadOnlyList<KnownFollower>> ILedgerQuestion<IReadOnlyList<KnownFollower>>.AnswerAsync(
-        LedgerShards ledger, CancellationToken cancellationToken) =>
-        SelectFrom(await ledger.Shards[0].RunAsync(ListSettings.Instance, cancellationToken), ledger.Time.GetUtcNow());
-
-    internal KnownFollower[] SelectFrom(IEnumerable<Setting> settings, DateTimeOffset now) =>
-    [
-        .. KnownFollower.In(settings).Select(known => known.Follower).Where(follower => !OnlyRecent || follower.IsRecent(now))
-            .OrderBy(follower => follower.Address, StringComparer.Ordinal).ThenByDescending(follower => follower.Seen)
-            .DistinctBy(follower => follower.Address),
-    ];
-}
-
 /// <summary>
 /// Registers a read replica in a configuration entry of the ledger, and refreshes that entry at most once a day. Returns false if the
 /// replica cannot be registered now. The registration is stored in the chain, because that is the only place that all processes share with
 /// every kind of store.
 /// </summary>
 /// <param name="Address">Where the read replica listens, without blanks.</param>
-public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
+public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
 {
     /// <summary>
     /// How many read replicas each caller may register. The limit is per caller, so that one cannot crowd out another's replicas.
@@ -48,7 +29,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuestion<bool>
     /// <inheritdoc cref="KnownFollower.IsOfAll"/>
     internal bool IsOfAll { get; init; }
 
-    async ValueTask<bool> ILedgerQuestion<bool>.AnswerAsync(LedgerShards ledger, CancellationToken cancellationToken)
+    async ValueTask<bool> ILedgerQuery<bool>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         // Two kinds of ledger cannot store the registration. The ledger directory (the list of ledgers) has no configuration entries, and a
         // consortium ledger would share the entry with the other members.

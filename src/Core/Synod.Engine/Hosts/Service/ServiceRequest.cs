@@ -1,0 +1,48 @@
+namespace Synod.Engine.Hosts;
+
+/// <summary>
+/// A client's request: an <see cref="Operation{T}"/> or <see cref="SubmitCommands"/>. The record is the same on every way into the service.
+/// </summary>
+/// <param name="Kind">The request's name in logs, traces and metrics: one word from a small, fixed set.</param>
+public abstract record ServiceRequest(string Kind)
+{
+    /// <summary>The ledger that the request concerns; null for all ledgers.</summary>
+    public virtual LedgerName? About => null;
+
+    /// <summary>True if a client changes that ledger. The ledger directory accepts no such request.</summary>
+    public virtual bool IsWrite => false;
+
+    /// <summary>True if a read replica refuses the request, even if it seems to change nothing: the replica's copy may be stale.</summary>
+    public virtual bool IsRefusedByReplica => IsWrite;
+
+    /// <summary>Returns the faults of the arguments; null if there are none, so that a valid request allocates nothing.</summary>
+    internal virtual List<RequestFault>? FindFaults()
+    {
+        if (!IsWrite || About != LedgerName.Directory)
+        {
+            return null;
+        }
+
+        var message = $"The ledger '{LedgerName.Directory}' is the service's list of ledgers, and is read-only. Use a ledger of your own.";
+        return [new RequestFault("path.ledger", message)];
+    }
+}
+
+/// <summary>A request, with the type of its result.</summary>
+public abstract record ServiceRequest<T>(string Kind) : ServiceRequest(Kind)
+{
+    /// <summary>Hands the request to the service. Only the <see cref="OperationRunner"/> calls this.</summary>
+    protected internal abstract ValueTask<T> SendAsync(ILedgerService ledgers, CancellationToken cancellationToken);
+}
+
+/// <summary>An invalid argument of a request.</summary>
+/// <param name="Path">The argument's place in the HTTP request, as errors of the API name it.</param>
+/// <param name="Message">What is wrong, and what to do.</param>
+public readonly record struct RequestFault(string Path, string Message);
+
+/// <summary>A request has invalid arguments. Nothing happened.</summary>
+public sealed class MalformedRequestException(IReadOnlyList<RequestFault> faults) : Exception(faults[0].Message)
+{
+    /// <summary>All faults, of which there is at least one.</summary>
+    public IReadOnlyList<RequestFault> Faults { get; } = faults;
+}
