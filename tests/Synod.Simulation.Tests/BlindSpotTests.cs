@@ -166,8 +166,8 @@ public class BlindSpotTests
 
         public Task Arrival { get; set; } = Task.CompletedTask;
 
-        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
-            CarryAsync(() => acceptor.AskAsync(request, cancellationToken));
+        public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) =>
+            CarryAsync(() => acceptor.HandleAsync(request, cancellationToken));
 
         public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>
             CarryAsync(() => acceptor.ReadAsync(first, limit, cancellationToken));

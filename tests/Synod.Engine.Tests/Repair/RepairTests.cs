@@ -132,7 +132,7 @@ public sealed class RepairTests
     {
         await using var rig = await Rig.StartAsync(3);
         var tip = new Slot((ulong)rig.Blocks(0).Count + 1);
-        await new StoredAcceptor(BankShard, rig.Stores[0]).AskAsync(new PrepareRequest(tip, new Ballot(1, new ProposerId(7))), default);
+        await new StoredAcceptor(BankShard, rig.Stores[0]).HandleAsync(new PrepareRequest(tip, new Ballot(1, new ProposerId(7))), default);
         rig.Stores[0].FlipBit(BankShard, tip, 3);
 
         await rig.RoundsAsync(20);

@@ -55,7 +55,7 @@ public sealed class FirstReadTests : IDisposable
     {
         public int Reads { get; private set; }
 
-        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+        public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) =>
             throw new InvalidOperationException("A standby never votes.");
 
         public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>

@@ -57,11 +57,11 @@ public class StorageTests
         var key = new SlotGrainKey(new ShardKey(LedgerCluster.Bank, 0), 1, new Slot(1));
         var slot = grains.GetGrain<ISlotGrain>(key.ToString());
 
-        Assert.IsType<Promise>((await slot.AskAsync(new PrepareRequest(key.Slot, new Ballot(2, new ProposerId(1))), default)).Value);
+        Assert.IsType<Promise>((await slot.HandleAsync(new PrepareRequest(key.Slot, new Ballot(2, new ProposerId(1))), default)).Value);
 
         await Eventually.TrueAsync(async () =>
             !(await grains.GetGrain<IManagementGrain>(0).GetActiveGrains(GrainType.Create(GrainTypes.Slot))).Contains(slot.GetGrainId()));
-        Assert.IsType<Rejected>((await slot.AskAsync(new PrepareRequest(key.Slot, new Ballot(1, new ProposerId(1))), default)).Value);
+        Assert.IsType<Rejected>((await slot.HandleAsync(new PrepareRequest(key.Slot, new Ballot(1, new ProposerId(1))), default)).Value);
     }
 
     [Fact]

@@ -89,7 +89,7 @@ public sealed class ScalingTests(ITestOutputHelper output)
     private static async Task<double> PayThrottledAsync(short silos)
     {
         const int seconds = 3;
-        var gate = new CallGate(typeof(ISlotGrain), nameof(ISlotGrain.AskAsync));
+        var gate = new CallGate(typeof(ISlotGrain), nameof(ISlotGrain.HandleAsync));
         await using var cluster = new CountedCluster(silos, accounts: 1, silo => silo.AddIncomingGrainCallFilter(gate));
         await cluster.StartAsync(LedgersPerSilo);
         var (paid, isOver) = (0, false);

@@ -22,11 +22,11 @@ internal static class FollowerBugs
                 new(
                     "Synod.Engine.VoteReader",
                     """
-                    public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+                    public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) =>
                         throw new InvalidOperationException($"The votes of {shard} are open for reading only.");
                     """,
                     """
-                    public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+                    public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
                     {
                         var stored = await votes.ReadAsync(shard, request.Slot, cancellationToken);
                         var state = stored?.State ?? SlotState.Empty;

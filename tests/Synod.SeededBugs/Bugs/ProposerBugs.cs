@@ -160,10 +160,10 @@ internal static class ProposerBugs
                 new(
                     Set,
                     """
-                    var pending = AskPresent((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
+                    var pending = AskPresent((acceptor, token) => acceptor.HandleAsync(request, token), cancellationToken, request);
                     """,
                     """
-                    var pending = AskPresent((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
+                    var pending = AskPresent((acceptor, token) => acceptor.HandleAsync(request, token), cancellationToken, request);
                     if (_asked == proposer)
                     {
                         pending.Sent.AddRange(_unanswered);

@@ -525,10 +525,10 @@ public sealed class BlobShardTests : IDisposable
 
         private IAcceptor Reached => IsAway ? throw new StoreException("The acceptor is away.") : acceptor;
 
-        public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+        public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
         {
             await BeforeAsk();
-            return await Reached.AskAsync(request, cancellationToken);
+            return await Reached.HandleAsync(request, cancellationToken);
         }
 
         public async ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken)

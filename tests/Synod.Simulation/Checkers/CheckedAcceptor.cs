@@ -7,10 +7,10 @@ namespace Synod.Simulation;
 /// <summary>An acceptor whose answers are checked before they are sent.</summary>
 internal sealed class CheckedAcceptor(int number, ShardKey shard, IAcceptor acceptor, SlotChecker checker, World world) : IAcceptor
 {
-    public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         world.Check(() => checker.Asking(shard, request));
-        var answer = await acceptor.AskAsync(request, cancellationToken);
+        var answer = await acceptor.HandleAsync(request, cancellationToken);
         world.Check(() => checker.Answering(number, shard, request, answer));
         return answer;
     }

@@ -16,9 +16,9 @@ internal sealed class AcceptorHost(Func<ShardKey, IAcceptor> newAcceptor)
 /// <summary>An acceptor behind the network. An answer may never come: the caller's limit ends the waiting.</summary>
 internal sealed class RemoteAcceptor(Network network, SimProcess caller, Group<AcceptorHost> host, ShardKey shard) : IAcceptor
 {
-    public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) => new(network.CallAsync(
+    public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) => new(network.CallAsync(
         caller, host.Name, host.Find, $"{shard} {Describe(request)}",
-        process => host.ContentOf(process).Of(shard).AskAsync(request, CancellationToken.None).AsTask(), mayRepeat: true));
+        process => host.ContentOf(process).Of(shard).HandleAsync(request, CancellationToken.None).AsTask(), mayRepeat: true));
 
     public ValueTask<int> AcceptRangeAsync(Slot first, IReadOnlyList<Vote> votes, CancellationToken cancellationToken) =>
         new(network.CallAsync(
@@ -40,14 +40,14 @@ internal sealed class RemoteAcceptor(Network network, SimProcess caller, Group<A
 /// <summary>Announces each proposed block to the other silos, as a leader does to its shard's follower.</summary>
 internal sealed class FeedingAcceptor(IAcceptor acceptor, Action<ulong, ReadOnlyMemory<byte>> tell) : IAcceptor
 {
-    public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         if (request is AcceptRequest accept)
         {
             tell(accept.Slot.Number, accept.Value);
         }
 
-        return acceptor.AskAsync(request, cancellationToken);
+        return acceptor.HandleAsync(request, cancellationToken);
     }
 
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>

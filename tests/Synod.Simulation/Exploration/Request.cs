@@ -70,7 +70,7 @@ internal sealed class Request(int id, string text, bool writes, uint round, Func
     public static Request Ask(int number, SlotRequest request) => OfRow(
         number, SlotWords.Of(request), writes: true, request is PrepareRequest ? RoundOf(request.Ballot) : 0, async row =>
         {
-            var answer = await new StoredAcceptor(SlotWorld.Key, row).AskAsync(request, default);
+            var answer = await new StoredAcceptor(SlotWorld.Key, row).HandleAsync(request, default);
             return Response.Of(SlotWords.Of(answer), answer);
         });
 

@@ -154,7 +154,7 @@ internal sealed class WriterRun : SynchronizationContext, IEntropy
     private sealed class FarAcceptor(WriterRun run, int number) : IAcceptor
     {
         // A leader's recovery ends with a prepare in the next slot.
-        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) => request.Slot == SlotWorld.Slot
+        public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) => request.Slot == SlotWorld.Slot
             ? run.SendAsync<SlotAnswer>(() => Request.Ask(number, request), isOfSet: true)
             : new(new Promise(request.Ballot, null));
 

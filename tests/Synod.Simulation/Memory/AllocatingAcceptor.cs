@@ -8,10 +8,10 @@ internal sealed class AllocatingAcceptor(IAcceptor acceptor, SimHeap heap) : IAc
 {
     public bool HasBoundedRanges => acceptor.HasBoundedRanges;
 
-    public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         heap.Allocate(AllocationPoint.Loop);
-        var answer = await acceptor.AskAsync(request, cancellationToken);
+        var answer = await acceptor.HandleAsync(request, cancellationToken);
         heap.Allocate(AllocationPoint.Loop);
         return answer;
     }

@@ -114,7 +114,7 @@ internal sealed class OneSlotSimulation : IMovingChain
     private StoredAcceptor Open(int number) => new(Key, _stores[number - 1]);
 
     private Task<SlotAnswer[]> AskAsync(int[] acceptors, SlotRequest request) =>
-        Task.WhenAll(acceptors.Select(number => Open(number).AskAsync(request, CancellationToken.None).AsTask()));
+        Task.WhenAll(acceptors.Select(number => Open(number).HandleAsync(request, CancellationToken.None).AsTask()));
 
     /// <summary>An attempt: the acceptors that promise it, and those that vote in it.</summary>
     private sealed record Attempt(int[] Promisers, int[] Voters);

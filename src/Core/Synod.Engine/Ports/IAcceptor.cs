@@ -16,7 +16,7 @@ public interface IAcceptor
 
     /// <summary>Sends a request and returns the acceptor's answer.</summary>
     /// <exception cref="StoreException">The outcome is unknown.</exception>
-    ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken);
+    ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken);
 
     /// <summary>
     /// Sends the accept requests for consecutive slots in one call. The acceptor accepts them in order, and stops at the first slot that

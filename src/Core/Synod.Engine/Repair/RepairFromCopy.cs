@@ -192,7 +192,7 @@ internal sealed class RepairFromCopy(
         {
             foreach (var record in (await ReadAsync(last.Shard, slot)).Where(record => record.IsDamaged))
             {
-                await new StoredAcceptor(last.Shard, record.Votes).AskAsync(SlotStub.For(slot), cancellationToken);
+                await new StoredAcceptor(last.Shard, record.Votes).HandleAsync(SlotStub.For(slot), cancellationToken);
                 Report = Report with { Mended = Report.Mended + 1 };
             }
         }

@@ -151,7 +151,7 @@ internal sealed class SlotRepair(
     // Resends the accept request that the other acceptors accepted. To Paxos this is a delayed message, which is always safe.
     private async Task<RepairOutcome> DeliverAsync(
         ShardKey shard, Slot slot, SlotState before, Vote vote, CancellationToken cancellationToken) =>
-        await new StoredAcceptor(shard, _votes).AskAsync(new AcceptRequest(slot, vote.Ballot, vote.Value), cancellationToken) is Accepted
+        await new StoredAcceptor(shard, _votes).HandleAsync(new AcceptRequest(slot, vote.Ballot, vote.Value), cancellationToken) is Accepted
             ? before.Vote is null ? RepairOutcome.Filled : RepairOutcome.Replaced
             : RepairOutcome.Postponed;
 }

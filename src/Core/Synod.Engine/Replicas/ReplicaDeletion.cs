@@ -100,7 +100,7 @@ internal sealed class ReplicaDeletion(LedgerDeletion deletion, ReplicaPorts port
     }
 
     private async Task StubAsync(ShardKey shard, ulong height, CancellationToken stop) =>
-        await new StoredAcceptor(shard, ports.Votes).AskAsync(SlotStub.For(new Slot(height)), stop);
+        await new StoredAcceptor(shard, ports.Votes).HandleAsync(SlotStub.For(new Slot(height)), stop);
 
     // Reading a slot also flushes the buffered blocks, so the block that records the deletion is durable before any data is destroyed. A
     // damaged record is returned as an empty slot state: it counts as existing, but cannot prove a contradiction.

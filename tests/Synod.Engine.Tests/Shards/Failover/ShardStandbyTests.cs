@@ -34,7 +34,7 @@ public class ShardStandbyTests
         Assert.False(await follower.CatchUpAsync(default));
         var request = new PrepareRequest(new Slot(1), new Ballot(1, new ProposerId(1)));
         await Assert.ThrowsAsync<InvalidOperationException>(
-            () => new VoteReader(BankShard, machine.Stores[0]).AskAsync(request, default).AsTask());
+            () => new VoteReader(BankShard, machine.Stores[0]).HandleAsync(request, default).AsTask());
     }
 
     [Theory]

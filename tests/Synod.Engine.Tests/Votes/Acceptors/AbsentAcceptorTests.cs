@@ -55,7 +55,7 @@ public sealed class AbsentAcceptorTests : ILogger
         if (fault == "rejects")
         {
             var higher = new PrepareRequest(new Slot(_height + 1), new Ballot(9, new ProposerId(2)));
-            await new StoredAcceptor(BankShard, _stores[1]).AskAsync(higher, default);
+            await new StoredAcceptor(BankShard, _stores[1]).HandleAsync(higher, default);
         }
 
         var start = Simulated.Time.GetTimestamp();

@@ -91,7 +91,7 @@ public class QuorumCheckTests
             return [];
         }
 
-        public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+        public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) =>
             throw new NotSupportedException("Nobody who looks whether it is there votes.");
     }
 }

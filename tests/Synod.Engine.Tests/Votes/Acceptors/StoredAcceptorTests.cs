@@ -42,7 +42,7 @@ public class StoredAcceptorTests
         Assert.Equal(0, queue.Used);
 
         Task<SlotAnswer> AcceptAsync(StoredAcceptor acceptor, int slot, CancellationToken token) =>
-            acceptor.AskAsync(new AcceptRequest(new Slot((ulong)slot), new Ballot(0, new ProposerId(1)), block), token).AsTask();
+            acceptor.HandleAsync(new AcceptRequest(new Slot((ulong)slot), new Ballot(0, new ProposerId(1)), block), token).AsTask();
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public class StoredAcceptorTests
     {
         var acceptor = new StoredAcceptor(Shard, _store);
 
-        Assert.IsType<Accepted>(await acceptor.AskAsync(new AcceptRequest(One, Zero, Value), default));
+        Assert.IsType<Accepted>(await acceptor.HandleAsync(new AcceptRequest(One, Zero, Value), default));
 
         Assert.Equal((0, 1), (_store.Reads, _store.Writes));
     }
@@ -58,10 +58,10 @@ public class StoredAcceptorTests
     [Fact]
     public async Task Round_zero_into_a_slot_that_somebody_promised_is_rejected_after_a_read()
     {
-        await new StoredAcceptor(Shard, _store).AskAsync(new PrepareRequest(One, Higher), default);
+        await new StoredAcceptor(Shard, _store).HandleAsync(new PrepareRequest(One, Higher), default);
         var reads = _store.Reads;
 
-        var answer = await new StoredAcceptor(Shard, _store).AskAsync(new AcceptRequest(One, Zero, Value), default);
+        var answer = await new StoredAcceptor(Shard, _store).HandleAsync(new AcceptRequest(One, Zero, Value), default);
 
         Assert.Equal(new Rejected(Zero, Higher), answer);
         Assert.Equal(1, _store.Reads - reads);
@@ -73,10 +73,10 @@ public class StoredAcceptorTests
         var acceptor = new StoredAcceptor(Shard, _store);
         _store.AfterWrite = (_, _) => throw new StoreException("the answer is lost");
         await Assert.ThrowsAsync<StoreException>(
-            async () => await acceptor.AskAsync(new AcceptRequest(One, Zero, Value), default));
+            async () => await acceptor.HandleAsync(new AcceptRequest(One, Zero, Value), default));
         _store.AfterWrite = (_, _) => { };
 
-        Assert.IsType<Accepted>(await acceptor.AskAsync(new AcceptRequest(One, Zero, Value), default));
+        Assert.IsType<Accepted>(await acceptor.HandleAsync(new AcceptRequest(One, Zero, Value), default));
 
         Assert.Equal(1, _store.Writes);
     }
@@ -87,10 +87,10 @@ public class StoredAcceptorTests
         var acceptor = new StoredAcceptor(Shard, _store);
         _store.BeforeWrite = (_, _, _) => throw new StoreException("the disk is full");
         await Assert.ThrowsAsync<StoreException>(
-            async () => await acceptor.AskAsync(new AcceptRequest(One, Zero, Value), default));
+            async () => await acceptor.HandleAsync(new AcceptRequest(One, Zero, Value), default));
         _store.BeforeWrite = (_, _, _) => Task.CompletedTask;
 
-        var promise = Assert.IsType<Promise>(await acceptor.AskAsync(new PrepareRequest(One, Higher), default));
+        var promise = Assert.IsType<Promise>(await acceptor.HandleAsync(new PrepareRequest(One, Higher), default));
 
         Assert.Null(promise.Vote);
     }
@@ -99,10 +99,10 @@ public class StoredAcceptorTests
     public async Task Memory_of_a_slot_that_another_process_wrote_is_corrected_by_the_store()
     {
         var acceptor = new StoredAcceptor(Shard, _store);
-        await acceptor.AskAsync(new AcceptRequest(One, Zero, Value), default);
-        await new StoredAcceptor(Shard, _store).AskAsync(new PrepareRequest(One, Higher), default);
+        await acceptor.HandleAsync(new AcceptRequest(One, Zero, Value), default);
+        await new StoredAcceptor(Shard, _store).HandleAsync(new PrepareRequest(One, Higher), default);
 
-        var answer = await acceptor.AskAsync(new PrepareRequest(One, new Ballot(1, new ProposerId(1))), default);
+        var answer = await acceptor.HandleAsync(new PrepareRequest(One, new Ballot(1, new ProposerId(1))), default);
 
         Assert.Equal(new Rejected(new Ballot(1, new ProposerId(1)), Higher), answer);
     }

@@ -61,7 +61,7 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
         SlotProposer proposer, SlotRequest request, CancellationToken cancellationToken)
     {
         var failures = new List<Exception>();
-        var pending = AskPresent((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
+        var pending = AskPresent((acceptor, token) => acceptor.HandleAsync(request, token), cancellationToken, request);
         while (proposer.Phase is ProposerPhase.Preparing or ProposerPhase.Accepting && pending.Count > 0)
         {
             var (position, answer) = await NextAsync(pending, failures);
@@ -120,7 +120,7 @@ internal sealed partial class AcceptorSet(IReadOnlyList<IAcceptor?> acceptors, T
         var answers = new Dictionary<int, SlotAnswer>();
         var failures = new List<Exception>();
         var left = awaited.ToHashSet();
-        var call = AskAll((acceptor, token) => acceptor.AskAsync(request, token), cancellationToken, request);
+        var call = AskAll((acceptor, token) => acceptor.HandleAsync(request, token), cancellationToken, request);
         while (call.Count > 0 && (left.Count > 0 || !areEnough(answers.Keys)))
         {
             var (position, answer) = await NextAsync(call, failures);

@@ -40,7 +40,7 @@ public sealed class StoredAcceptor(ShardKey shard, ISlotStore store) : IAcceptor
         store is null ? null : shard => new StoredAcceptor(shard, store);
 
     /// <inheritdoc/>
-    public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         await EnterAsync(request is AcceptRequest accept ? accept.Value.Length : 0);
         try
@@ -188,7 +188,7 @@ internal sealed class VoteReader(ShardKey shard, ISlotStore votes) : IAcceptor
     public bool HasBoundedRanges => votes.HasBoundedRanges;
 
     /// <inheritdoc/>
-    public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken) =>
+    public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken) =>
         throw new InvalidOperationException($"The votes of {shard} are open for reading only.");
 
     /// <inheritdoc/>

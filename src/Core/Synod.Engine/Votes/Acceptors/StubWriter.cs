@@ -52,7 +52,7 @@ internal sealed class StubWriter(LedgerDeletion deletion, TimeSpan timeout, Time
         try
         {
             var writes = Enumerable.Range(0, count)
-                .Select(async i => await open().AskAsync(SlotStub.For(new Slot(first.Number + (ulong)i)), token));
+                .Select(async i => await open().HandleAsync(SlotStub.For(new Slot(first.Number + (ulong)i)), token));
             await Task.WhenAll(writes).WaitAsync(token);
         }
         catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)

@@ -88,7 +88,7 @@ internal sealed class VoteCatchUp(IStoreAcceptors store, AcceptorPlan plan, int 
         if (state.Promised <= highest.Ballot)
         {
             var request = new AcceptRequest(slot, highest.Ballot, highest.Value);
-            return Count(await own.AskAsync(request, cancellationToken));
+            return Count(await own.HandleAsync(request, cancellationToken));
         }
 
         // The new Paxos round below is safe only in a decided slot, and with the current set of acceptors. In an undecided slot it would

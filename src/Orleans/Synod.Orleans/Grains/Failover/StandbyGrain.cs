@@ -40,10 +40,10 @@ internal sealed class FeedingAcceptor(IAcceptor acceptor, StandbyFeed feed) : IA
 {
     public bool HasBoundedRanges => acceptor.HasBoundedRanges;
 
-    public ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         feed.Tell(request);
-        return acceptor.AskAsync(request, cancellationToken);
+        return acceptor.HandleAsync(request, cancellationToken);
     }
 
     public ValueTask<IReadOnlyList<SlotState>> ReadAsync(Slot first, int limit, CancellationToken cancellationToken) =>

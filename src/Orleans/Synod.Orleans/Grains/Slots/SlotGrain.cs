@@ -12,7 +12,7 @@ internal interface ISlotGrain : IGrainWithStringKey
 {
     /// <summary>Handles a proposer's prepare or accept request. It responds only once the state that it reports is durable.</summary>
     [Alias("ask")]
-    Task<Immutable<SlotAnswer>> AskAsync([Immutable] SlotRequest request, CancellationToken cancellationToken);
+    Task<Immutable<SlotAnswer>> HandleAsync([Immutable] SlotRequest request, CancellationToken cancellationToken);
 }
 
 /// <summary>
@@ -50,7 +50,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
         _acceptor = new StoredAcceptor(key.Shard, new GrainSlotStore(storage, key));
     }
 
-    public async Task<Immutable<SlotAnswer>> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async Task<Immutable<SlotAnswer>> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         if (request.Slot != _slot)
         {
@@ -61,7 +61,7 @@ internal sealed class SlotGrain : Grain, ISlotGrain, IDisposable
         SlotAnswer? answer = null;
         try
         {
-            answer = await _acceptor.AskAsync(request, cancellationToken);
+            answer = await _acceptor.HandleAsync(request, cancellationToken);
             return new(answer);
         }
         finally
@@ -124,12 +124,12 @@ internal sealed class GrainAcceptor(IGrainFactory grains, ShardKey shard, int nu
 
     public bool HasBoundedRanges => _votes.HasBoundedRanges;
 
-    public async ValueTask<SlotAnswer> AskAsync(SlotRequest request, CancellationToken cancellationToken)
+    public async ValueTask<SlotAnswer> HandleAsync(SlotRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var slot = new SlotGrainKey(shard, number, request.Slot);
-            return (await GrainOf(slot.ToString()).AskAsync(request, cancellationToken)).Value;
+            return (await GrainOf(slot.ToString()).HandleAsync(request, cancellationToken)).Value;
         }
         catch (Exception e) when (e is not (OperationCanceledException or StoreException))
         {
