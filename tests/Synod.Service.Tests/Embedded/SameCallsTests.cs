@@ -47,14 +47,24 @@ public sealed class SameCallsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Both_check_the_arguments_of_a_write()
+    public async Task A_write_that_can_never_succeed_is_malformed_over_http_and_refused_by_the_ledger_in_process()
     {
         var ofItself = new ReverseTransaction(TransactionId.Parse("t-1"), TransactionId.Parse("t-1"));
 
-        await AssertFailsSameAsync(400, "malformed-request", client => client.ReverseAsync(Shop, ofItself));
-        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitBatchAsync(Shop, [ofItself]));
-        await AssertFailsSameAsync(400, "malformed-request", client => client.SubmitAsync(LedgerName.Directory, Pay("t-1", 5)));
-        await AssertFailsSameAsync(400, "malformed-request", client => client.SetChartAsync(LedgerName.Directory, []));
+        await AssertCodesAsync("transaction-not-found", client => client.ReverseAsync(Shop, ofItself));
+        await AssertCodesAsync("ledger-not-found", client => client.SubmitAsync(LedgerName.Directory, Pay("t-1", 5)));
+        await AssertCodesAsync("ledger-not-found", client => client.SetChartAsync(LedgerName.Directory, []));
+
+        Command[] batch = [ofItself, Pay("t-2", 5)];
+        var whole = await Assert.ThrowsAsync<SynodProblemException>(() => _app.OverHttp.SubmitBatchAsync(Shop, batch));
+        Assert.Equal("$.items[0]", Assert.Single(whole.Errors).Path);
+        Assert.Equal([404, 201], (await _app.Ledger.SubmitBatchAsync(Shop, batch).IncludingFailures()).Select(item => item.Status));
+
+        async Task AssertCodesAsync(string inProcess, Func<ISynodClient, Task> write)
+        {
+            Assert.Equal("malformed-request", (await Assert.ThrowsAsync<SynodProblemException>(() => write(_app.OverHttp))).Problem.Code);
+            Assert.Equal(inProcess, (await Assert.ThrowsAsync<SynodProblemException>(() => write(_app.Ledger))).Problem.Code);
+        }
     }
 
     [Fact]

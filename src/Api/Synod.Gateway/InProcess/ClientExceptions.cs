@@ -13,7 +13,7 @@ internal static class ClientExceptions
         SynodException known => known,
         OutcomeUnknownException => new SynodOutcomeUnknownException(exception.Message, exception),
         UnavailableException or LedgerNotFoundException or NotYetException or RefusedException or HistoryLostException
-            or UpgradeIncompleteException or MalformedRequestException or ProblemException => Of(ProblemMapper.ProblemOf(exception)),
+            or UpgradeIncompleteException or ProblemException => Of(ProblemMapper.ProblemOf(exception)),
         _ => null,
     };
 

@@ -8,8 +8,11 @@ namespace Synod.Gateway;
 /// Fields are read in their order of arrival, but errors are reported in the API's order of fields.
 /// </summary>
 /// <param name="limit">How many errors are listed. The others are only counted.</param>
-internal sealed class InputErrors(int limit = InputError.Max)
+internal sealed class InputErrors(int limit = InputErrors.Max)
 {
+    /// <summary>The most errors that are reported: a small request must not have a huge answer.</summary>
+    public const int Max = 32;
+
     private const int MaxNameLength = 64;
 
     private readonly List<(string Rank, InputError Error)> _items = [];
@@ -73,7 +76,7 @@ internal sealed class InputErrors(int limit = InputError.Max)
     public IReadOnlyList<InputError> ToList()
     {
         var errors = _items.OrderBy(item => item.Rank, StringComparer.Ordinal).Select(item => item.Error);
-        return InputError.ListOf(errors, _untold);
+        return _untold == 0 ? [.. errors] : [.. errors, new InputError("$", $"And {_untold} more.")];
     }
 
     /// <exception cref="ProblemException">Something is wrong.</exception>

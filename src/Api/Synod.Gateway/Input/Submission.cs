@@ -24,7 +24,7 @@ internal static class Submission
     public const int MaxExplained = 100;
 
     /// <summary>Collects the errors of an item that follows a number of malformed ones.</summary>
-    public static InputErrors ErrorsAfter(int malformed) => new(malformed < MaxExplained ? InputError.Max : 1);
+    public static InputErrors ErrorsAfter(int malformed) => new(malformed < MaxExplained ? InputErrors.Max : 1);
 
     /// <exception cref="ProblemException">There are none, or too many.</exception>
     public static void CheckCount(long count, GatewayOptions options, bool areTogether = false)

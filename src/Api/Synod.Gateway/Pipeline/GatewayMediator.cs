@@ -20,7 +20,7 @@ internal sealed class GatewayMediator : IDisposable
 
     public IMediator Mediator { get; }
 
-    /// <summary>The mediator and its behaviour have no state, so they serve all requests, and a request needs no scope.</summary>
+    /// <summary>The mediator and its behaviours have no state, so they serve all requests, and a request needs no scope.</summary>
     public static ServiceProvider BuildContainer(OperationRunner runner, ILoggerFactory logs) => new ServiceCollection()
         .AddSingleton(runner)
         .AddSingleton(logs.CreateLogger<GatewayRequest>())
@@ -32,6 +32,7 @@ internal sealed class GatewayMediator : IDisposable
             mediator.Lifetime = ServiceLifetime.Singleton;
             mediator.RegisterServicesFromAssemblyContaining<GatewayRequest>();
             mediator.AddOpenBehavior(typeof(ReportingBehavior<,>), ServiceLifetime.Singleton);
+            mediator.AddOpenBehavior(typeof(ValidationBehavior<,>), ServiceLifetime.Singleton);
         })
 
         // The scan leaves out generic handlers.

@@ -11,7 +11,7 @@ namespace Synod.Gateway;
 /// create a scope for each request. Their presence also marks an endpoint as part of the API. Embedded clients share their endpoints, so
 /// their requests carry the parts as a feature.
 /// </summary>
-/// <param name="Mediator">Reports requests to the ledger; null for an embedded client, whose requests bypass it.</param>
+/// <param name="Mediator">Validates and reports requests to the ledger; null for an embedded client, whose requests bypass it.</param>
 /// <param name="Options">The limits.</param>
 /// <param name="Bodies">The limits for large bodies.</param>
 /// <param name="Turns">Limits how many large answers are made at once; null for no limit.</param>

@@ -31,7 +31,6 @@ internal static class ProblemMapper
     public static Problem ProblemOf(Exception exception) => exception switch
     {
         ProblemException known => known.Problem,
-        MalformedRequestException malformed => Problem.Malformed(InputError.Of(malformed.Faults)),
         RefusedException refused => ProblemOf(refused.Why),
         LedgerNotFoundException { IsDeleted: true } => new Problem(ProblemType.LedgerDeleted, exception.Message),
         LedgerNotFoundException => new Problem(ProblemType.LedgerNotFound, exception.Message + NotFoundProblems.LedgerAdvice),

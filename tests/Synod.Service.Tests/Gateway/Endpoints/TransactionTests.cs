@@ -199,7 +199,7 @@ public class TransactionTests(QuietHost quiet) : IClassFixture<QuietHost>
         var host = quiet.Host;
         var fields = string.Join(',', Enumerable.Range(0, 10_000).Select(i => $"\"f{i}\":0"));
         var paths = await (await host.PostAsync(Transactions, "{" + fields + "}")).MalformedAsync();
-        Assert.Equal(InputError.Max + 1, paths.Length);
+        Assert.Equal(InputErrors.Max + 1, paths.Length);
     }
 
     [Fact]

@@ -42,6 +42,6 @@ public class BadRequestTests
         return problem.GetProperty("status").GetInt32() == status
             && Known.Contains((status, problem.GetProperty("type").GetString()!))
             && problem.GetProperty("detail").GetString()!.Length is > 0 and < 1_000
-            && (status != 400 || problem.GetProperty("errors").GetArrayLength() is > 0 and <= InputError.Max + 1);
+            && (status != 400 || problem.GetProperty("errors").GetArrayLength() is > 0 and <= InputErrors.Max + 1);
     }
 }

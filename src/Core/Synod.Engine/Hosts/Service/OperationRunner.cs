@@ -4,17 +4,12 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Admits every write of a client, whether it comes over HTTP, from a grain or from the embedded client. It reserves the write's memory,
-/// checks its arguments, and sends it to the service (docs/internals/architecture.md, "Admit").
+/// and sends it to the service (docs/internals/architecture.md, "Admit").
 /// </summary>
 /// <param name="memory">The memory for writes.</param>
 public sealed class OperationRunner(ILedgerService ledgers, MemoryBudget memory)
 {
     private const int MaxSmallBatch = 64;
-
-    /// <summary>
-    /// False for <c>ILedgerGrain</c>, which has no error for a malformed request. Its callers get the ledger's own refusal instead.
-    /// </summary>
-    public bool ChecksArguments { get; init; } = true;
 
     /// <summary>
     /// True to limit how many large batches may wait for memory. A batch from another process already occupies memory while it waits.
@@ -29,7 +24,6 @@ public sealed class OperationRunner(ILedgerService ledgers, MemoryBudget memory)
     public bool NeedsNoMemory(SubmitCommands submit) => CountedBytes(submit, maySpanShards: true) == 0 || MemoryFor(submit) == 0;
 
     /// <summary>Reserves a request's memory until it has its result, and runs it.</summary>
-    /// <exception cref="MalformedRequestException">An argument is invalid.</exception>
     /// <exception cref="UnavailableException">There is no memory for it.</exception>
     public ValueTask<T> RunAsync<T>(ServiceRequest<T> request, CancellationToken cancellationToken) =>
         MemoryFor(request) is > 0 and var bytes
@@ -40,16 +34,8 @@ public sealed class OperationRunner(ILedgerService ledgers, MemoryBudget memory)
     /// Runs a request whose caller holds the bytes of <see cref="MemoryFor"/>. An HTTP request does, because its reservation begins before
     /// its body is read, and lasts until its response is sent.
     /// </summary>
-    /// <exception cref="MalformedRequestException">An argument is invalid.</exception>
-    public ValueTask<T> RunReservedAsync<T>(ServiceRequest<T> request, CancellationToken cancellationToken)
-    {
-        if (ChecksArguments && request.FindFaults() is { } faults)
-        {
-            throw new MalformedRequestException(faults);
-        }
-
-        return request.SendAsync(ledgers, cancellationToken);
-    }
+    public ValueTask<T> RunReservedAsync<T>(ServiceRequest<T> request, CancellationToken cancellationToken) =>
+        request.SendAsync(ledgers, cancellationToken);
 
     private static long CountedBytes(SubmitCommands submit, bool maySpanShards)
     {

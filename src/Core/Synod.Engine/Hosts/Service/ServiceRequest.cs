@@ -14,18 +14,6 @@ public abstract record ServiceRequest(string Kind)
 
     /// <summary>True if a read replica refuses the request, even if it seems to change nothing: the replica's copy may be stale.</summary>
     public virtual bool IsRefusedByReplica => IsWrite;
-
-    /// <summary>Returns the faults of the arguments; null if there are none, so that a valid request allocates nothing.</summary>
-    internal virtual List<RequestFault>? FindFaults()
-    {
-        if (!IsWrite || About != LedgerName.Directory)
-        {
-            return null;
-        }
-
-        var message = $"The ledger '{LedgerName.Directory}' is the service's list of ledgers, and is read-only. Use a ledger of your own.";
-        return [new RequestFault("path.ledger", message)];
-    }
 }
 
 /// <summary>A request, with the type of its result.</summary>
@@ -33,16 +21,4 @@ public abstract record ServiceRequest<T>(string Kind) : ServiceRequest(Kind)
 {
     /// <summary>Hands the request to the service. Only the <see cref="OperationRunner"/> calls this.</summary>
     protected internal abstract ValueTask<T> SendAsync(ILedgerService ledgers, CancellationToken cancellationToken);
-}
-
-/// <summary>An invalid argument of a request.</summary>
-/// <param name="Path">The argument's place in the HTTP request, as errors of the API name it.</param>
-/// <param name="Message">What is wrong, and what to do.</param>
-public readonly record struct RequestFault(string Path, string Message);
-
-/// <summary>A request has invalid arguments. Nothing happened.</summary>
-public sealed class MalformedRequestException(IReadOnlyList<RequestFault> faults) : Exception(faults[0].Message)
-{
-    /// <summary>All faults, of which there is at least one.</summary>
-    public IReadOnlyList<RequestFault> Faults { get; } = faults;
 }

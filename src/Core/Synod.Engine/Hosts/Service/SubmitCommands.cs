@@ -26,38 +26,17 @@ public sealed record SubmitCommands(string Kind, LedgerName Ledger, IReadOnlyLis
     /// <inheritdoc/>
     public override bool IsWrite => true;
 
-    internal override List<RequestFault>? FindFaults()
-    {
-        var faults = base.FindFaults();
-        for (var i = 0; Commands is not TransactionBatch && i < Commands.Count; i++)
-        {
-            if (ProblemOfId(Commands[i]) is { } problem)
-            {
-                faults ??= [];
-                faults.Add(new RequestFault(Batch is null ? "$.id" : $"$.items[{i}]", problem));
-            }
-        }
-
-        return faults;
-    }
-
     /// <inheritdoc/>
     protected internal override ValueTask<IReadOnlyList<CommandResult>> SendAsync(
-        ILedgerService ledgers, CancellationToken cancellationToken)
+        ILedgerService ledgers, CancellationToken cancellationToken) => AdvisesOnRefunds
+            ? new RefundAdvice(ledgers, Ledger).AddAsync(Commands, SubmitAsync(ledgers, cancellationToken), cancellationToken)
+            : SubmitAsync(ledgers, cancellationToken);
+
+    private ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(ILedgerService ledgers, CancellationToken cancellationToken)
     {
         var submission = ledgers.SubmitAsync(Ledger, Commands, Batch, cancellationToken);
-        var results = IsReadBack
+        return IsReadBack
             ? submission
             : ReleasedRetries.RefuseAsync(ledgers, Ledger, Commands, Batch is { IsAtomic: true }, submission, cancellationToken);
-        return AdvisesOnRefunds ? new RefundAdvice(ledgers, Ledger).AddAsync(Commands, results, cancellationToken) : results;
     }
-
-    private static string? ProblemOfId(Command command) => command switch
-    {
-        CapturePending part when part.Id == part.Reservation =>
-            "The id names the new transaction, so it must differ from the id of the pending transaction.",
-        ReverseTransaction undo when undo.Id == undo.Reverses =>
-            "A transaction cannot reverse itself. The id names the new transaction, so it must differ from the original's.",
-        _ => null,
-    };
 }

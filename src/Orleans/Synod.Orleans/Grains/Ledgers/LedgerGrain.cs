@@ -16,11 +16,8 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         ? name
         : throw new LedgerNotFoundException(key);
 
-    private OperationRunner Runner => field ??= new OperationRunner(_service, ServiceProvider.GetRequiredService<MemoryBudget>())
-    {
-        ChecksArguments = false,
-        LimitsWaiting = true,
-    };
+    private OperationRunner Runner =>
+        field ??= new OperationRunner(_service, ServiceProvider.GetRequiredService<MemoryBudget>()) { LimitsWaiting = true };
 
     protected LedgerGrain(ILedgerService service) => _service = service;
 
