@@ -153,7 +153,7 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task An_operator_raises_the_format_of_a_server_and_the_log_says_so()
     {
-        ILedgerService server = await _machine.StartWithBankAsync();
+        var server = await _machine.StartWithBankAsync();
 
         await server.RunAsync(RaiseFormat.ToNewest, default);
 

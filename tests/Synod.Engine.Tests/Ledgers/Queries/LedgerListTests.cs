@@ -36,7 +36,8 @@ public class LedgerListTests
             from among in (LedgerName[]?[])[null, [], [names[5], names[2], LedgerName.Parse("bb"), names[0], names[5]]]
             select new ListLedgers(limit, after, prefix, search, states, among))
         {
-            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.RunAsync(new SearchLedgers(query), default))));
+            var found = await server.RunAsync(new SearchLedgers(query), default);
+            Assert.Equal((query, TextOf(Filter(all, query))), (query, TextOf(found)));
         }
     }
 
@@ -59,7 +60,8 @@ public class LedgerListTests
             from states in (LedgerState[]?[])[null, [LedgerState.Sealed, LedgerState.Ending], [LedgerState.Open]]
             select new ListLedgers(limit, null, prefix, search, states))
         {
-            Assert.Equal((query, TextOf(query.SelectFrom(all))), (query, TextOf(await server.RunAsync(new SearchLedgers(query), default))));
+            var found = await server.RunAsync(new SearchLedgers(query), default);
+            Assert.Equal((query, TextOf(Filter(all, query))), (query, TextOf(found)));
         }
 
         var decoded = directory.Read(state => SnapshotCodec.Decode(SnapshotCodec.Encode(state)));
@@ -86,6 +88,15 @@ public class LedgerListTests
 
         Assert.InRange(snapshots, 3, 4);
     }
+
+    // What a query must find, by a scan of all ledgers.
+    private static IEnumerable<LedgerInfo> Filter(IEnumerable<LedgerInfo> all, ListLedgers query) => all
+        .Where(one => string.CompareOrdinal(one.Name.Value, query.After?.Value) > 0)
+        .Where(one => one.Name.Value.StartsWith(query.Prefix, StringComparison.Ordinal))
+        .Where(one => one.Name.Value.Contains(query.Search, StringComparison.OrdinalIgnoreCase))
+        .Where(one => query.States?.Contains(one.State) ?? one.State < LedgerState.Deleted)
+        .Where(one => query.Among?.Contains(one.Name) ?? true)
+        .Take(query.Limit);
 
     private static string TextOf(IEnumerable<LedgerInfo> ledgers) => string.Join(' ', ledgers.Select(ledger => ledger.Name));
 }

@@ -29,10 +29,6 @@ public sealed record ListLedgers(
     /// <summary>Asks for one ledger, in any state.</summary>
     public static ListLedgers Named(LedgerName name) => new(1, States: AllStates, Among: [name]);
 
-    /// <summary>Applies this query to a complete list of ledgers, which must be sorted by name.</summary>
-    public IReadOnlyList<LedgerInfo> SelectFrom(IEnumerable<LedgerInfo> all) =>
-        [.. all.Where(one => Fits(one.Name.Value) && Fits(one.State) && Among?.Contains(one.Name) != false).Take(Limit)];
-
     internal override async ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
