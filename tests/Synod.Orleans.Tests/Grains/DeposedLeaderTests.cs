@@ -42,7 +42,7 @@ public class DeposedLeaderTests
         Assert.IsType<CommandResult.Done>(paid[0]);
         var grains = DispatchProxy.Create<IGrainFactory, Switch>();
         var places = newer.Silos[0].ServiceProvider.GetRequiredService<ShardLocations>();
-        var shard = new GrainShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions(), NullLogger.Instance);
+        var shard = new RemoteShard(grains, places, new ShardKey(LedgerCluster.Bank, 0), new ShardOptions(), NullLogger.Instance);
 
         ((Switch)grains).To = newer.Client;
         await shard.RunAsync(ConfirmLeadership.Instance, default);

@@ -220,7 +220,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     private static Task UntilFollowsAsync(InProcessSiloHandle silo) =>
         Eventually.TrueAsync(() => Follows(silo) && Get<SiloShards>(silo).Health.FollowsAll);
 
-    private static GrainShard ShardSeenFrom(InProcessSiloHandle silo) =>
+    private static RemoteShard ShardSeenFrom(InProcessSiloHandle silo) =>
         new(Get<IGrainFactory>(silo), Get<ShardLocations>(silo), Key, new ShardOptions(), NullLogger.Instance);
 
     private static Task FillDiskAsync(InProcessSiloHandle silo)

@@ -121,7 +121,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     }
 
     // The caller gets "unavailable" and never "outcome unknown", whether its commands share a message or have their own.
-    private static async Task AssertRefusedWithoutEffectAsync(GrainShard shard, SubmitTransaction unknown)
+    private static async Task AssertRefusedWithoutEffectAsync(RemoteShard shard, SubmitTransaction unknown)
     {
         Command[] many = [.. Enumerable.Range(0, CallBatcher.Few).Select(number => Bank.Pay($"beside-{number}")), unknown];
         var few = await shard.SubmitAsync([unknown], default, default);
@@ -137,7 +137,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private static bool Leads(InProcessSiloHandle silo, ShardKey shard) =>
         silo.SiloAddress.Equals(silo.ServiceProvider.GetRequiredService<ShardLocations>().LeaderOf(shard.ToString()));
 
-    private static GrainShard ShardSeenFrom(InProcessSiloHandle silo, ShardKey shard) => new(
+    private static RemoteShard ShardSeenFrom(InProcessSiloHandle silo, ShardKey shard) => new(
         GrainsOf(silo), silo.ServiceProvider.GetRequiredService<ShardLocations>(), shard,
         silo.ServiceProvider.GetRequiredService<ShardOptions>(), NullLogger.Instance);
 

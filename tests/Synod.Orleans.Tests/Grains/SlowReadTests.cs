@@ -23,7 +23,7 @@ public class SlowReadTests
                 : call.Invoke()));
         await cluster.OpenBankAsync();
         var services = cluster.Silos[0].ServiceProvider;
-        var shard = new GrainShard(
+        var shard = new RemoteShard(
             services.GetRequiredService<IGrainFactory>(), services.GetRequiredService<ShardLocations>(), new ShardKey(cluster.Name, 0),
             new ShardOptions { SubmitTimeout = TimeSpan.Zero }, NullLogger.Instance);
 

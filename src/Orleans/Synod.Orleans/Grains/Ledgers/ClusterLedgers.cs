@@ -9,13 +9,13 @@ namespace Synod.Grains;
 internal sealed class ClusterLedgers(
     IGrainFactory grains, HostParts parts, ShardLocations places, SiloReadiness readiness, SiloShards shards, SiloReport report,
     ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, ClusterHeads heads, ClusterPoller poller,
-    ILogger<GrainShard> log, LocalShards? local = null)
+    ILogger<RemoteShard> log, LocalShards? local = null)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
     private readonly SiloAliases _aliases = new(parts.Ports.Signer);
     private readonly SiloTimes _times = new(places);
-    private readonly GrainShard _directory = new(grains, places, ShardKey.Directory, parts.Options, log);
+    private readonly RemoteShard _directory = new(grains, places, ShardKey.Directory, parts.Options, log);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -115,8 +115,8 @@ internal sealed class ClusterLedgers(
         }
     }
 
-    private Func<int, GrainShard> NewShard(LedgerInfo info) =>
-        number => new GrainShard(grains, places, new ShardKey(info.Name, number), parts.Options, log) { Times = _times, Local = local };
+    private Func<int, RemoteShard> NewShard(LedgerInfo info) =>
+        number => new RemoteShard(grains, places, new ShardKey(info.Name, number), parts.Options, log) { Times = _times, Local = local };
 
     private sealed class OpenLedger(LedgerShards router)
     {

@@ -184,7 +184,7 @@ internal sealed partial class ShardGrain(
     // confirmed first, since a deposed leader may have missed that change.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var directory = new GrainShard(grains, places, ShardKey.Directory, options, _log);
+        var directory = new RemoteShard(grains, places, ShardKey.Directory, options, _log);
         await directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
         return await directory.RunAsync(new FindLedger(ledger), cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
@@ -194,7 +194,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new GrainShard(grains, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
+            : new RemoteShard(grains, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
     ];
 
     private async Task EndAfterSleepAsync(ShardSleep sleep)

@@ -10,7 +10,7 @@ namespace Synod.Grains;
 /// <remarks>
 /// It is also an <see cref="IIdRegister"/>, because the grain of shard 0 hosts the register that keeps a ledger's transaction ids unique.
 /// </remarks>
-internal sealed partial class GrainShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options, ILogger log)
+internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations places, ShardKey key, ShardOptions options, ILogger log)
     : IShard, IIdRegister
 {
     private static readonly TimeProvider Time = ClusterPorts.SiloTime;
