@@ -35,7 +35,7 @@ public enum UnavailableReason
     TermOver,
 
     /// <summary>
-    /// The command's deadline (<c>Validity.NotAfter</c>) passed before the shard could execute it. The sender retries, unless a part
+    /// The command's deadline (<c>SubmitOptions.NotAfter</c>) passed before the shard could execute it. The sender retries, unless a part
     /// of the batch was executed.
     /// </summary>
     TooLate,

@@ -57,7 +57,7 @@ internal sealed class InterceptedShard(IShard inner) : IShard
     public ShardKey Key => inner.Key;
 
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         Calls++;
         Submissions.Enqueue(commands.Count);
@@ -73,24 +73,24 @@ internal sealed class InterceptedShard(IShard inner) : IShard
             return [.. commands.Select(_ => new CommandResult.Failed(e))];
         }
 
-        if (AfterFirst is { } reason && !validity.IsRider)
+        if (AfterFirst is { } reason && !submitOptions.IsRider)
         {
-            var first = await inner.SubmitAsync([commands[0]], validity, cancellationToken);
+            var first = await inner.SubmitAsync([commands[0]], submitOptions, cancellationToken);
             return [.. first, .. commands.Skip(1).Select(_ => new CommandResult.Failed(new UnavailableException(reason, "Not now.")))];
         }
 
         if (commands.Any(IsResent))
         {
-            await inner.SubmitAsync(commands, validity, cancellationToken);
+            await inner.SubmitAsync(commands, submitOptions, cancellationToken);
         }
 
-        var results = await inner.SubmitAsync(commands, validity, cancellationToken);
+        var results = await inner.SubmitAsync(commands, submitOptions, cancellationToken);
         foreach (var command in commands)
         {
             After(command);
         }
 
-        return IsSilentOnRiders && validity.IsRider ? [] : results;
+        return IsSilentOnRiders && submitOptions.IsRider ? [] : results;
     }
 
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)

@@ -7,7 +7,7 @@ namespace Synod.Engine.Tests;
 /// <summary>Atomic batches and previews: in one block with other callers, and on several shards.</summary>
 public class AtomicBatchTests
 {
-    private static readonly Validity Atomic = new() { IsAtomic = true };
+    private static readonly SubmitOptions Atomic = new() { IsAtomic = true };
 
     [Fact]
     public async Task A_refused_batch_is_undone_and_ends_its_block()

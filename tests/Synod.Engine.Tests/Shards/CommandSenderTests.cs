@@ -40,9 +40,9 @@ public class CommandSenderTests
         await using var bank = await StartAsync();
         var link = new Link(bank, loses: 1);
         var early = new List<(int Index, CommandResult Result, long At)>();
-        var validity = new Validity { OnFinal = (i, final) => early.Add((i, final, bank.Time.GetTimestamp())) };
+        var submitOptions = new SubmitOptions { OnFinal = (i, final) => early.Add((i, final, bank.Time.GetTimestamp())) };
 
-        var results = await PassAsync(bank, link.Sender.SubmitAsync([Uncovered, Covered], validity, default));
+        var results = await PassAsync(bank, link.Sender.SubmitAsync([Uncovered, Covered], submitOptions, default));
 
         var (index, result, at) = Assert.Single(early);
         Assert.Equal((1, results[1]), (index, result));
@@ -93,7 +93,7 @@ public class CommandSenderTests
         Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in-term-2", null, (On(0, 0), On(0, 2), 1)), bank.NewLedger()));
         var link = new Link(bank, loses: 1);
 
-        var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], new Validity(1), default)));
+        var result = Assert.Single(await PassAsync(bank, link.Sender.SubmitAsync([Covered], new SubmitOptions(1), default)));
 
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(result).Why);
         Assert.True((await bank.Shards[0].RunAsync(ReadHead.Instance, default)).Timestamp < link.Sent[0].NotAfter);
@@ -197,7 +197,7 @@ public class CommandSenderTests
     /// <summary>The way to shard 0, on which the first copies are lost.</summary>
     private sealed class Link(ShardedBank bank, int loses)
     {
-        public List<Validity> Sent { get; } = [];
+        public List<SubmitOptions> Sent { get; } = [];
 
         /// <summary>The answer to the other copies, in place of the shard's.</summary>
         public UnavailableReason? Answer { get; init; }
@@ -218,12 +218,12 @@ public class CommandSenderTests
         };
 
         private async Task<IReadOnlyList<CommandResult>?> SendAsync(
-            IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+            IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
         {
-            Sent.Add(validity);
+            Sent.Add(submitOptions);
             return Sent.Count <= loses ? null
                 : Answer is { } why && Sent.Count <= HealsAfter ? [new CommandResult.Failed(new UnavailableException(why, "Not now."))]
-                : await bank.Shards[0].SubmitAsync(commands, validity, cancellationToken);
+                : await bank.Shards[0].SubmitAsync(commands, submitOptions, cancellationToken);
         }
     }
 }

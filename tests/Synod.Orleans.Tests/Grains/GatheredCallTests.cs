@@ -76,7 +76,7 @@ public class GatheredCallTests(SharedClusters clusters)
         var cluster = await clusters.OpenBankAsync(store);
         var payment = Pay("rider", "world", "a", 1);
 
-        var queued = await SendAsync(cluster, [SubmitCall.OfCaller([payment], new Validity { IsRider = true })]);
+        var queued = await SendAsync(cluster, [SubmitCall.OfCaller([payment], new SubmitOptions { IsRider = true })]);
         var repeated = await SendAsync(cluster, [Submit(payment)]);
 
         Assert.Empty(ResultsOf(Assert.Single(queued)));
@@ -101,7 +101,7 @@ public class GatheredCallTests(SharedClusters clusters)
         var cluster = await clusters.OpenBankAsync(store);
         var payments = BulkTransactions.ToBatch([Pay("one", "world", "a", 1), Pay("other", "world", "b", 1)]);
 
-        var outcomes = await SendAsync(cluster, [SubmitCall.OfCaller(payments, new Validity { IsGathered = true })]);
+        var outcomes = await SendAsync(cluster, [SubmitCall.OfCaller(payments, new SubmitOptions { IsGathered = true })]);
 
         var results = ResultsOf(Assert.Single(outcomes)).Cast<CommandResult.Done>();
         Assert.Equal(["one", "other"], results.Select(done => done.Transaction?.Creation.Id.Value));

@@ -24,7 +24,7 @@ public class ShardCallCodecTests
         ["The operation read-shard-name is unknown."] = new OperationCall<string>(new ReadShardName()),
         ["Field 2 of echo is unknown."] = new OperationCall<string>(new NextEcho(Times: 2, "a")),
         ["Field 3 of Transfer is unknown."] = Submit([Pay(105)]),
-        ["Field 7 of Validity is unknown."] = SubmitCall.OfCaller([Pay(1)], new Validity { IsPreview = true }),
+        ["Field 7 of SubmitOptions is unknown."] = SubmitCall.OfCaller([Pay(1)], new SubmitOptions { IsPreview = true }),
     };
 
     public static TheoryData<string> Reasons => [.. NewCalls.Keys];

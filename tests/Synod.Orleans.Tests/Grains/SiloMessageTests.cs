@@ -29,7 +29,7 @@ public class SiloMessageTests
     [Fact]
     public void Messages_without_lists_arrive_equal()
     {
-        var validity = new Validity(1, new Timestamp(2))
+        var submitOptions = new SubmitOptions(1, new Timestamp(2))
         {
             IsAtomic = true,
             IsPreview = true,
@@ -39,7 +39,7 @@ public class SiloMessageTests
         };
         object[] messages =
         [
-            validity, Led, new ShardLag(Key, "a", 2, 3, Answers: true), new PrepareRequest(new Slot(1), Ballot), new Accepted(Ballot),
+            submitOptions, Led, new ShardLag(Key, "a", 2, 3, Answers: true), new PrepareRequest(new Slot(1), Ballot), new Accepted(Ballot),
             new Rejected(Ballot, new Ballot(4, new ProposerId(5))),
         ];
 

@@ -194,7 +194,7 @@ internal static class CrossShardBugs
             Checker = Linearizable,
             MaxSeeds = 1_000,
             Harm = "That the money is not there is said although a hold that would bring it is decided already.",
-            Edits = [new(LedgerShards, "await RetryAsync(shard, command, validity, refused),", "refused,")],
+            Edits = [new(LedgerShards, "await RetryAsync(shard, command, submitOptions, refused),", "refused,")],
         },
 
         // Needs a process that leads the participant, has missed the home's newest block, and asks before the hold's outcome is recorded.

@@ -24,12 +24,12 @@ internal static class RegisterBugs
             Harm = "A home compares terms when a command arrives, with what it remembers, and not when it executes the command.",
             Edits =
             [
-                new(Waiting, "validity.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name))", "validity.Term < 0"),
+                new(Waiting, "submitOptions.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name))", "submitOptions.Term < 0"),
                 new(
                     Shard,
-                    "new WaitingCommands(commands, validity)",
-                    "new WaitingCommands(commands, validity.Term < Read(s => TermSetting.TermIn("
-                    + "s.Settings.GetValueOrDefault(TermSetting.Name))) ? validity with { Term = -1 } : validity)"),
+                    "new WaitingCommands(commands, submitOptions)",
+                    "new WaitingCommands(commands, submitOptions.Term < Read(s => TermSetting.TermIn("
+                    + "s.Settings.GetValueOrDefault(TermSetting.Name))) ? submitOptions with { Term = -1 } : submitOptions)"),
             ],
         },
         new()
@@ -144,7 +144,7 @@ internal static class RegisterBugs
             Checker = AcknowledgedOnce,
             MaxSeeds = 500,
             Harm = "A shard executes a copy after its time, when a repeat of it may have been refused.",
-            Edits = [new(Waiting, "if (draft.Timestamp > validity.NotAfter)", "if (draft.Timestamp < default(Timestamp))")],
+            Edits = [new(Waiting, "if (draft.Timestamp > submitOptions.NotAfter)", "if (draft.Timestamp < default(Timestamp))")],
         },
     ];
 }

@@ -23,7 +23,7 @@ internal static class RuleBugs
             Checker = RulesHold,
             MaxSeeds = 500,
             Harm = "The items of an atomic batch go into several blocks.",
-            Edits = [new("Synod.Engine.WaitingCommands", "validity.IsIndivisible ? Count - _taken : ", "")],
+            Edits = [new("Synod.Engine.WaitingCommands", "submitOptions.IsIndivisible ? Count - _taken : ", "")],
         },
         new()
         {

@@ -85,7 +85,7 @@ public sealed class BlobShardTests : IDisposable
         var height = (await server.Shard.RunAsync(ReadHead.Instance, default)).Seen.Height;
         _blobs.HangsWhileAway = false;
 
-        var results = await server.Shard.SubmitAsync([Pay(9_001), Pay(1)], new Validity { IsAtomic = true }, default);
+        var results = await server.Shard.SubmitAsync([Pay(9_001), Pay(1)], new SubmitOptions { IsAtomic = true }, default);
 
         Assert.All(results, result => Assert.IsType<CommandResult.Failed>(result));
         Assert.Equal(height, (await server.Shard.RunAsync(ReadHead.Instance, default)).Seen.Height);

@@ -37,7 +37,7 @@ internal sealed class DistantShard(
 
     private CallBatcher<FindKnownIds, IReadOnlyList<TransactionId>> Looks => field ??= new(LookAsync, process.Time);
 
-    private CallBatcher<(IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
+    private CallBatcher<(IReadOnlyList<Command> Commands, SubmitOptions Options, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
         field ??= new(SendMessageAsync, process.Time);
 
     private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
@@ -47,11 +47,11 @@ internal sealed class DistantShard(
         new DistantShard(shard, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
 
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         // Every second call is that of a front that has not used the ledger lately.
         var sender = ++_calls % 2 == 0 ? new CommandSender(shard, SendAsync, options, process.Time) { FindBorrowed = Borrow } : Sender;
-        var results = await sender.SubmitAsync(commands, validity, cancellationToken);
+        var results = await sender.SubmitAsync(commands, submitOptions, cancellationToken);
         _heard = shard.ReadTime() is { } reading ? (reading, process.Time.GetTimestamp()) : _heard;
         _answers[commands] = (world.Now, results);
         foreach (var copy in _arrived.FindAll(copy => ReferenceEquals(copy.Commands, commands)))
@@ -107,11 +107,11 @@ internal sealed class DistantShard(
     }
 
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         try
         {
-            return await Copies.CallAsync((commands, validity, Authorship.Current), cancellationToken);
+            return await Copies.CallAsync((commands, submitOptions, Authorship.Current), cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -120,12 +120,12 @@ internal sealed class DistantShard(
     }
 
     private async Task<IReadOnlyList<CommandResult>[]> SendMessageAsync(
-        (IReadOnlyList<Command> Commands, Validity Validity, AuthorId Author)[] copies)
+        (IReadOnlyList<Command> Commands, SubmitOptions Options, AuthorId Author)[] copies)
     {
         if (!_random.Chance(_hasLost ? 2 * faults().StrayCopies : faults().StrayCopies))
         {
             _hasLost = false;
-            return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Validity, copy.Author)));
+            return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Options, copy.Author)));
         }
 
         Exception why = new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
@@ -138,37 +138,39 @@ internal sealed class DistantShard(
         var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
         world.Log($"{process} gives up {copies.Length} copies for {shard.Key}, which arrive after {delay.TotalSeconds:0.000} s");
         var isLost = _hasLost = _random.Chance(0.7);
-        Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Validity, copy.Author, delay, isLost)));
+        Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Options, copy.Author, delay, isLost)));
         why = new OutcomeUnknownException("The acceptors did not decide in time.");
         return isLost ? throw new TimeoutException() : Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
     }
 
-    private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author)
+    private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, AuthorId author)
     {
         Authorship.Current = author;
-        return await shard.SubmitAsync(commands, validity, CancellationToken.None);
+        return await shard.SubmitAsync(commands, submitOptions, CancellationToken.None);
     }
 
-    private async Task ArriveLateAsync(IReadOnlyList<Command> commands, Validity validity, AuthorId author, TimeSpan delay, bool isLost)
+    private async Task ArriveLateAsync(
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, AuthorId author, TimeSpan delay, bool isLost)
     {
         var sent = world.Now;
         await process.PassAsync(delay);
 
         // Only a lost copy binds the sender. The margin allows for timers, which round down. A borrowed time needs none.
-        var over = validity.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
+        var over = submitOptions.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
         var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
             && answer.At >= sent && answer.At < over ? answer.Results : [];
-        var results = ExecuteAsync(commands, validity, author);
+        var results = ExecuteAsync(commands, submitOptions, author);
         _arrived.Add((commands, results));
-        CheckLateCopy(await results, validity, toldEarly);
+        CheckLateCopy(await results, submitOptions, toldEarly);
     }
 
     /// <param name="results">The copy's results.</param>
-    /// <param name="validity">Its conditions.</param>
+    /// <param name="submitOptions">Its options.</param>
     /// <param name="toldEarly">The sender's answer, if that came before the copy arrived and before its time was over.</param>
-    private void CheckLateCopy(IReadOnlyList<CommandResult> results, Validity validity, IReadOnlyList<CommandResult> toldEarly)
+    private void CheckLateCopy(IReadOnlyList<CommandResult> results, SubmitOptions submitOptions, IReadOnlyList<CommandResult> toldEarly)
     {
-        if (results.OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > validity.NotAfter))
+        if (results.OfType<CommandResult.Done>().Any(done => !done.IsRepeat && done.Place.Timestamp > submitOptions.NotAfter))
         {
             throw new SimulationFailedException(Checkers.AcknowledgedOnce, $"{shard.Key} has executed a copy after its time.");
         }

@@ -12,15 +12,17 @@ internal sealed class SilentShard(IShard shard, Task silence) : IShard
     public ShardKey Key => shard.Key;
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        commands[0] is ChangeSetting ? shard.SubmitAsync(commands, validity, cancellationToken) : SubmitLateAsync(commands, validity);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        commands[0] is ChangeSetting
+            ? shard.SubmitAsync(commands, submitOptions, cancellationToken)
+            : SubmitLateAsync(commands, submitOptions);
 
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
         shard.RunAsync(operation, cancellationToken);
 
-    private async ValueTask<IReadOnlyList<CommandResult>> SubmitLateAsync(IReadOnlyList<Command> commands, Validity validity)
+    private async ValueTask<IReadOnlyList<CommandResult>> SubmitLateAsync(IReadOnlyList<Command> commands, SubmitOptions submitOptions)
     {
         await silence;
-        return await shard.SubmitAsync(commands, validity, CancellationToken.None);
+        return await shard.SubmitAsync(commands, submitOptions, CancellationToken.None);
     }
 }

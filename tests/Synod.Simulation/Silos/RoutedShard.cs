@@ -13,8 +13,8 @@ internal sealed class RoutedShard(ClusterSilo caller, ShardKey key, ShardOptions
     private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, caller.Process.Time);
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        Sender.SubmitAsync(commands, validity, cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        Sender.SubmitAsync(commands, submitOptions, cancellationToken);
 
     public async ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
@@ -36,12 +36,13 @@ internal sealed class RoutedShard(ClusterSilo caller, ShardKey key, ShardOptions
     }
 
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         try
         {
             return await caller.CallLeaderAsync(
-                key, leader => leader.ServeAsync(key, shard => shard.SubmitAsync(commands, validity, CancellationToken.None), isUse: true));
+                key,
+                leader => leader.ServeAsync(key, shard => shard.SubmitAsync(commands, submitOptions, CancellationToken.None), isUse: true));
         }
         catch (UnavailableException)
         {

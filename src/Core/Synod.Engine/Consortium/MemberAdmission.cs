@@ -11,9 +11,9 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
 {
     /// <inheritdoc cref="IShardRole.AdmitAsync"/>
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
-        if (RefusalOfAll(commands, validity) is { } refusal)
+        if (RefusalOfAll(commands, submitOptions) is { } refusal)
         {
             return Shard.AnswerAll(commands, new CommandResult.Refused(refusal));
         }
@@ -21,15 +21,15 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         var full = RefusalOfGrowth(commands);
         if (full is not null || NeedsCheck(commands))
         {
-            return CheckAndEnqueueAsync(commands, full, validity, cancellationToken);
+            return CheckAndEnqueueAsync(commands, full, submitOptions, cancellationToken);
         }
 
-        return shard.EnqueueAsync(commands, validity, cancellationToken);
+        return shard.EnqueueAsync(commands, submitOptions, cancellationToken);
     }
 
-    private static Refusal? RefusalOfAll(IReadOnlyList<Command> commands, Validity validity)
+    private static Refusal? RefusalOfAll(IReadOnlyList<Command> commands, SubmitOptions submitOptions)
     {
-        if (validity.IsIndivisible)
+        if (submitOptions.IsIndivisible)
         {
             return NotInConsortium("atomic batches or previews") with { Item = 0 };
         }
@@ -103,7 +103,7 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
     /// executed, because members of all versions must execute a batch identically.
     /// </summary>
     private async ValueTask<IReadOnlyList<CommandResult>> CheckAndEnqueueAsync(
-        IReadOnlyList<Command> commands, Refusal? full, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, Refusal? full, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         var refusals = new Refusal?[commands.Count];
         try
@@ -137,7 +137,8 @@ internal sealed class MemberAdmission(ShardIncarnation shard)
         }
 
         Command[] allowed = [.. commands.Where((_, i) => refusals[i] is null)];
-        var results = new Queue<CommandResult>(allowed.Length == 0 ? [] : await shard.EnqueueAsync(allowed, validity, cancellationToken));
+        var results = new Queue<CommandResult>(
+            allowed.Length == 0 ? [] : await shard.EnqueueAsync(allowed, submitOptions, cancellationToken));
         return [.. refusals.Select(refusal => refusal is null ? results.Dequeue() : new CommandResult.Refused(refusal))];
     }
 

@@ -216,9 +216,9 @@ internal sealed partial class MemberRole : IShardRole
     }
 
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
         IsMember
-            ? _admission.AdmitAsync(commands, validity, cancellationToken)
+            ? _admission.AdmitAsync(commands, submitOptions, cancellationToken)
             : Shard.AnswerAll(commands, new CommandResult.Failed(OnlyReads));
 
     public Task ConfirmAsync(Timestamp time)

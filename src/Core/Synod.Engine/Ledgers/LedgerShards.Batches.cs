@@ -12,8 +12,8 @@ public sealed partial class LedgerShards
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken)
     {
-        var switches = new Validity { IsAtomic = atomic, IsPreview = preview };
-        if (!switches.IsIndivisible)
+        var submitOptions = new SubmitOptions { IsAtomic = atomic, IsPreview = preview };
+        if (!submitOptions.IsIndivisible)
         {
             return await SubmitAsync(commands, cancellationToken);
         }
@@ -27,14 +27,14 @@ public sealed partial class LedgerShards
 
         if (shards is [var only])
         {
-            return WithoutUnknownPreviews(await only.SubmitAsync(items, switches, cancellationToken), switches);
+            return WithoutUnknownPreviews(await only.SubmitAsync(items, submitOptions, cancellationToken), submitOptions);
         }
 
         var start = time.GetTimestamp();
         for (var losses = 1; ; losses++)
         {
             var (routes, ids) = await _router.RouteAsync(items, cancellationToken);
-            var results = await RunTogetherAsync(items, routes, ids, switches).WaitAsync(cancellationToken);
+            var results = await RunTogetherAsync(items, routes, ids, submitOptions).WaitAsync(cancellationToken);
             if (!results.Any(CommandSender.IsTermOver) || time.GetElapsedTime(start) >= options.SubmitTimeout)
             {
                 return results;
@@ -46,12 +46,14 @@ public sealed partial class LedgerShards
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
     // up.
-    private async Task<CommandResult[]> RunTogetherAsync(Command[] items, IReadOnlyList<Route> routes, ClaimedIds? ids, Validity switches)
+    private async Task<CommandResult[]> RunTogetherAsync(
+        Command[] items, IReadOnlyList<Route> routes, ClaimedIds? ids, SubmitOptions submitOptions)
     {
         CommandResult[] results;
         try
         {
-            results = WithoutUnknownPreviews(await DecideAsync(items, routes, switches with { Term = ids?.Claim.Term ?? 0 }), switches);
+            results = WithoutUnknownPreviews(
+                await DecideAsync(items, routes, submitOptions with { Term = ids?.Claim.Term ?? 0 }), submitOptions);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
@@ -67,16 +69,16 @@ public sealed partial class LedgerShards
         return results;
     }
 
-    private async Task<CommandResult[]> DecideAsync(Command[] items, IReadOnlyList<Route> routes, Validity validity)
+    private async Task<CommandResult[]> DecideAsync(Command[] items, IReadOnlyList<Route> routes, SubmitOptions submitOptions)
     {
         var results = routes.Select(route => route.Answer!).ToArray();
-        var mayCross = !validity.IsAtomic && items.Length == 1;
+        var mayCross = !submitOptions.IsAtomic && items.Length == 1;
         if (!mayCross && FindItemOnOtherShard(items, routes) is >= 0 and var apart)
         {
             return ForAll(items, Apart(apart));
         }
 
-        if (validity.IsAtomic && Array.FindIndex(results, result => result is not null) is >= 0 and var lost)
+        if (submitOptions.IsAtomic && Array.FindIndex(results, result => result is not null) is >= 0 and var lost)
         {
             return ForAll(items, results[lost] is CommandResult.Refused { Why: var why } ? RefusedAt(lost, why) : results[lost]);
         }
@@ -88,12 +90,12 @@ public sealed partial class LedgerShards
         }
 
         var home = shards[routes[routed[0]].Shard];
-        if (mayCross && await RunAcrossAsync(home, items[0], validity) is { } across)
+        if (mayCross && await RunAcrossAsync(home, items[0], submitOptions) is { } across)
         {
             return [across];
         }
 
-        var answers = await SubmitWithRetriesAsync(home, Array.ConvertAll(routed, item => items[item]), validity);
+        var answers = await SubmitWithRetriesAsync(home, Array.ConvertAll(routed, item => items[item]), submitOptions);
         foreach (var (item, result) in routed.Zip(answers))
         {
             // A CrossShard refusal (the batch spans several shards) is still possible here, because only the coordinator shard knows which
@@ -115,12 +117,12 @@ public sealed partial class LedgerShards
     /// Sends the items to their shard, and resends them as long as a refusal may be due to funds set aside for cross-shard transactions
     /// (prepared legs). Gives up after the submit timeout.
     /// </summary>
-    private async Task<IReadOnlyList<CommandResult>> SubmitWithRetriesAsync(IShard home, Command[] items, Validity validity)
+    private async Task<IReadOnlyList<CommandResult>> SubmitWithRetriesAsync(IShard home, Command[] items, SubmitOptions submitOptions)
     {
         var contention = _across.NewContention();
         while (true)
         {
-            var results = await home.SubmitAsync(items, validity, CancellationToken.None);
+            var results = await home.SubmitAsync(items, submitOptions, CancellationToken.None);
             Refusal? doubted = null;
             foreach (var (item, result) in results.Index().DistinctBy(pair => pair.Item))
             {
@@ -188,9 +190,9 @@ public sealed partial class LedgerShards
     private static CommandResult[] ForAll(Command[] items, CommandResult result) => [.. Enumerable.Repeat(result, items.Length)];
 
     // A preview never takes effect, so "outcome unknown" would be misleading. Report such a result as unavailable instead.
-    private static CommandResult[] WithoutUnknownPreviews(IReadOnlyList<CommandResult> results, Validity switches) =>
+    private static CommandResult[] WithoutUnknownPreviews(IReadOnlyList<CommandResult> results, SubmitOptions submitOptions) =>
     [
-        .. results.Select(result => switches.IsPreview && result is CommandResult.Failed { Why: OutcomeUnknownException why }
+        .. results.Select(result => submitOptions.IsPreview && result is CommandResult.Failed { Why: OutcomeUnknownException why }
             ? new CommandResult.Failed(new UnavailableException(UnavailableReason.NoQuorum, "The preview was not confirmed in time.", why))
             : result),
     ];

@@ -99,18 +99,19 @@ public sealed partial class LedgerShards
         await Task.WhenAll(ended.Select(async one => results[one.Index] = (commands[one.Index], one.Answer) switch
         {
             (ReverseTransaction { Amounts: null } rest, CommandResult.Refused { Why.Code: RefusalCode.AmountExceedsOriginal }) =>
-                await RefundAgainAsync(one.Home, rest, steps.Validity),
+                await RefundAgainAsync(one.Home, rest, steps.SubmitOptions),
             _ => one.Answer,
         }));
     }
 
     // The command asked to refund the whole remainder, but another refund has changed that remainder meanwhile. So try again with the new
     // amounts.
-    private async Task<CommandResult> RefundAgainAsync(IShard home, ReverseTransaction rest, Validity validity)
+    private async Task<CommandResult> RefundAgainAsync(IShard home, ReverseTransaction rest, SubmitOptions submitOptions)
     {
         try
         {
-            return await RunAcrossAsync(home, rest, validity) ?? (await home.SubmitAsync([rest], validity, CancellationToken.None))[0];
+            return await RunAcrossAsync(home, rest, submitOptions)
+                ?? (await home.SubmitAsync([rest], submitOptions, CancellationToken.None))[0];
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
@@ -123,17 +124,18 @@ public sealed partial class LedgerShards
     /// Retries a refused command if the refusal may not be final, for example because it was caused by funds set aside for cross-shard
     /// transactions. Otherwise returns the refusal.
     /// </summary>
-    private async Task<CommandResult> ReconsiderAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused)
+    private async Task<CommandResult> ReconsiderAsync(
+        IShard shard, Command command, SubmitOptions submitOptions, CommandResult.Refused refused)
     {
         try
         {
             return refused.Why switch
             {
-                { MayPass: true } => await RetryAsync(shard, command, validity, refused),
-                { Code: RefusalCode.Undecided } => await RetryAfterHoldAsync(shard, command, validity),
+                { MayPass: true } => await RetryAsync(shard, command, submitOptions, refused),
+                { Code: RefusalCode.Undecided } => await RetryAfterHoldAsync(shard, command, submitOptions),
 
                 // The transaction to reverse spans several shards. Routing missed that, because the transaction was still in flight.
-                { Code: RefusalCode.CrossShard } => await RunAcrossAsync(shard, command, validity) ?? refused,
+                { Code: RefusalCode.CrossShard } => await RunAcrossAsync(shard, command, submitOptions) ?? refused,
                 _ => refused,
             };
         }
@@ -143,9 +145,9 @@ public sealed partial class LedgerShards
         }
     }
 
-    private async Task<CommandResult?> RunAcrossAsync(IShard home, Command command, Validity validity)
+    private async Task<CommandResult?> RunAcrossAsync(IShard home, Command command, SubmitOptions submitOptions)
     {
-        var steps = new StepSender(validity);
+        var steps = new StepSender(submitOptions);
         var across = await FindAcrossAsync([command], [new Route(home.Key.Number, IsKnown: true)], steps, CancellationToken.None);
         if (across.Count == 0)
         {
@@ -161,14 +163,15 @@ public sealed partial class LedgerShards
     /// Retries a command that was refused while an account had prepared legs (amounts set aside for cross-shard transactions), until the
     /// result no longer depends on those legs or the timeout has passed.
     /// </summary>
-    private async Task<CommandResult> RetryAsync(IShard shard, Command command, Validity validity, CommandResult.Refused refused) =>
-        (await new ContendedCommands(_across, shard, validity, _across.NewContention()).RetryAsync([command], [refused]))[0];
+    private async Task<CommandResult> RetryAsync(
+        IShard shard, Command command, SubmitOptions submitOptions, CommandResult.Refused refused) =>
+        (await new ContendedCommands(_across, shard, submitOptions, _across.NewContention()).RetryAsync([command], [refused]))[0];
 
     /// <summary>
     /// Retries a command whose id is in use by a prepared leg: the shard's part of a different, cross-shard transaction. That leg may still
     /// be released, which frees the id. If the leg remains, the result is a retryable failure.
     /// </summary>
-    private async Task<CommandResult> RetryAfterHoldAsync(IShard shard, Command command, Validity validity)
+    private async Task<CommandResult> RetryAfterHoldAsync(IShard shard, Command command, SubmitOptions submitOptions)
     {
         var id = TransactionRouter.NewId(command)!.Value;
         if (await shard.RunAsync(new FindHold(id), CancellationToken.None) is { } hold
@@ -177,7 +180,7 @@ public sealed partial class LedgerShards
             return TransactionRouter.OnItsWay(id);
         }
 
-        return (await shard.SubmitAsync([command], validity, CancellationToken.None))[0] is var result
+        return (await shard.SubmitAsync([command], submitOptions, CancellationToken.None))[0] is var result
             && result is CommandResult.Refused { Why.Code: RefusalCode.Undecided } ? TransactionRouter.OnItsWay(id) : result;
     }
 }

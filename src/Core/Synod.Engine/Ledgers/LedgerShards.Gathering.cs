@@ -26,7 +26,7 @@ public sealed partial class LedgerShards
         }
 
         ShardMetrics.CountGroup(payments.Length);
-        var group = new PaymentGroup(payments, _router.Share(batch, ids), ids.Validity with { IsGathered = true }, _across.Background);
+        var group = new PaymentGroup(payments, _router.Share(batch, ids), ids.SubmitOptions with { IsGathered = true }, _across.Background);
         var calls = Enumerable.Repeat(Task.CompletedTask, shards.Count).ToArray();
         foreach (var (shard, numbers) in batch.Parts())
         {
@@ -64,13 +64,13 @@ public sealed partial class LedgerShards
 
     private async Task SubmitToAsync(IShard shard, TransactionBatch payments, int[] numbers, PaymentGroup group)
     {
-        var results = await shard.SubmitAsync(payments.Select(numbers), group.ValidityFor(numbers), CancellationToken.None);
+        var results = await shard.SubmitAsync(payments.Select(numbers), group.SubmitOptionsFor(numbers), CancellationToken.None);
         foreach (var (number, result) in numbers.Zip(results))
         {
             if (result is CommandResult.Refused refused)
             {
                 _ = group.RunAsync(
-                    [number], async () => group.End(number, await ReconsiderAsync(shard, payments[number], group.Validity, refused)));
+                    [number], async () => group.End(number, await ReconsiderAsync(shard, payments[number], group.SubmitOptions, refused)));
             }
             else
             {

@@ -118,16 +118,16 @@ public sealed partial class LedgerShards(
         var firstRound = across?.FirstRound ?? Task.CompletedTask;
         await Task.WhenAll(
         [
-            .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.Validity, results, firstRound)),
-            across?.RunAsync(ids.Validity) ?? Task.CompletedTask,
+            .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.SubmitOptions, results, firstRound)),
+            across?.RunAsync(ids.SubmitOptions) ?? Task.CompletedTask,
         ]);
         await ids.ReleaseAsync(results);
     }
 
     private async Task SubmitToAsync(
-        IShard shard, RoutedBatch batch, int[] numbers, Validity validity, CommandResults results, Task firstRound)
+        IShard shard, RoutedBatch batch, int[] numbers, SubmitOptions submitOptions, CommandResults results, Task firstRound)
     {
-        var answers = await shard.SubmitAsync(batch.Transactions.Select(numbers), validity, CancellationToken.None);
+        var answers = await shard.SubmitAsync(batch.Transactions.Select(numbers), submitOptions, CancellationToken.None);
         var contended = new List<(int Number, CommandResult Refusal)>();
         for (var i = 0; i < numbers.Length; i++)
         {
@@ -142,7 +142,8 @@ public sealed partial class LedgerShards(
             }
             else
             {
-                results.TryAnswer(numbers[i], new Answer(await ReconsiderAsync(shard, batch.Transactions[numbers[i]], validity, refused)));
+                results.TryAnswer(
+                    numbers[i], new Answer(await ReconsiderAsync(shard, batch.Transactions[numbers[i]], submitOptions, refused)));
             }
         }
 
@@ -153,7 +154,7 @@ public sealed partial class LedgerShards(
 
         // The legs in the way are most likely the batch's own, which end together.
         await firstRound;
-        var retried = await new ContendedCommands(_across, shard, validity, _across.NewContention()).RetryAsync(
+        var retried = await new ContendedCommands(_across, shard, submitOptions, _across.NewContention()).RetryAsync(
             [.. contended.Select(one => batch.Transactions[one.Number])], [.. contended.Select(one => one.Refusal)]);
         foreach (var (one, result) in contended.Zip(retried))
         {
@@ -218,7 +219,7 @@ public sealed partial class LedgerShards(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         var (routes, ids) = await _router.RouteAsync(commands, cancellationToken);
-        var steps = new StepSender(ids?.Validity ?? default);
+        var steps = new StepSender(ids?.SubmitOptions ?? default);
         IReadOnlyDictionary<int, CrossShardTransaction> across;
         try
         {
@@ -276,7 +277,7 @@ public sealed partial class LedgerShards(
 
         await Task.WhenAll(Enumerable.Range(0, shards.Count)
             .Where(shard => routed[shard] is not null)
-            .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.Validity ?? default, results, hasWaited))
+            .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.SubmitOptions ?? default, results, hasWaited))
             .Append(RunAcrossAsync(commands, across, steps, results)));
         if (ids is not null)
         {
@@ -289,9 +290,10 @@ public sealed partial class LedgerShards(
     // Sets hasWaited for each command that a prepared leg has blocked, or that turns out to span shards. Such a command loses its place in
     // the order of its shard.
     private async Task SubmitToAsync(
-        IShard shard, List<int> indexes, IReadOnlyList<Command> commands, Validity validity, CommandResult[] results, bool[] hasWaited)
+        IShard shard, List<int> indexes, IReadOnlyList<Command> commands, SubmitOptions submitOptions, CommandResult[] results,
+        bool[] hasWaited)
     {
-        var answers = await shard.SubmitAsync([.. indexes.Select(i => commands[i])], validity, CancellationToken.None);
+        var answers = await shard.SubmitAsync([.. indexes.Select(i => commands[i])], submitOptions, CancellationToken.None);
         _across.Follower.Follow(shard, indexes.Select((index, i) => (commands[index], answers[i])));
         await Task.WhenAll(indexes.Select(async (index, i) =>
         {
@@ -300,7 +302,7 @@ public sealed partial class LedgerShards(
             if (result is CommandResult.Refused refused)
             {
                 hasWaited[index] = refused.Why is { MayPass: true } or { Code: RefusalCode.CrossShard or RefusalCode.Undecided };
-                result = await ReconsiderAsync(shard, command, validity, refused);
+                result = await ReconsiderAsync(shard, command, submitOptions, refused);
                 _across.Follower.Follow(shard, [(command, result)]);
             }
 

@@ -15,10 +15,10 @@ public interface IShard
     /// Executes commands in their order, in one block or several. Every command gets a result. Cancellation stops the wait, but not the
     /// commands.
     /// </summary>
-    /// <param name="validity">The conditions under which the commands are executed. If one is not met, they fail without effect.</param>
+    /// <param name="submitOptions">How to execute the commands. After their deadline or their term, they fail without effect.</param>
     /// <exception cref="ArgumentException">A command is malformed, or is not for this shard; nothing happened.</exception>
     ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken);
 
     /// <summary>Runs an operation in the process that hosts the shard.</summary>
     /// <exception cref="UnavailableException">The shard does not serve requests now.</exception>

@@ -39,7 +39,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
 
             _submissions.AddLast(submission);
             _commands += submission.Count;
-            Signal(isUrgent: !submission.Validity.IsRider);
+            Signal(isUrgent: !submission.SubmitOptions.IsRider);
             _more?.TrySetResult();
             _more = null;
             return null;
@@ -117,8 +117,8 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         {
             lock (_lock)
             {
-                return _submissions.First is { Value.Validity.IsRider: true } && _confirmations.Count == 0 && _closed is null
-                    && _submissions.All(submission => submission.Validity.IsRider);
+                return _submissions.First is { Value.SubmitOptions.IsRider: true } && _confirmations.Count == 0 && _closed is null
+                    && _submissions.All(submission => submission.SubmitOptions.IsRider);
             }
         }
     }

@@ -31,14 +31,14 @@ internal sealed partial class PendingBlock
     private bool TryExecuteTogether(int piece, History history, IEntropy entropy)
     {
         var (source, first, count) = taken[piece];
-        var target = source.Validity.IsPreview ? draft.Recreate() : draft;
+        var target = source.SubmitOptions.IsPreview ? draft.Recreate() : draft;
         var entries = target.EntryCount;
         var start = _executed.Count;
         target.ActFor(source.Author);
-        var atomic = source.Validity.IsAtomic
+        var atomic = source.SubmitOptions.IsAtomic
             ? new AtomicBatchRule(target.FirstIndex + (ulong)entries, id => target.FindResolution(id, history))
             : null;
-        var refunds = source.Validity.IsAtomic ? new LapsedRefundRule(target) : null;
+        var refunds = source.SubmitOptions.IsAtomic ? new LapsedRefundRule(target) : null;
         var previewBytes = 0L;
         for (var item = first; item < first + count; item++)
         {

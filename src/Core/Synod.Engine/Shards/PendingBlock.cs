@@ -86,7 +86,7 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
     {
         var (source, first, count) = taken[piece];
         _counts[piece] = 0;
-        if (source.Validity.IsIndivisible && _leftOut?.ContainsKey((source, first)) != true)
+        if (source.SubmitOptions.IsIndivisible && _leftOut?.ContainsKey((source, first)) != true)
         {
             return TryExecuteTogether(piece, history, entropy);
         }

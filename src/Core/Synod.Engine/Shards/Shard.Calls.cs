@@ -10,8 +10,8 @@ public sealed partial class Shard
 {
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        _current.SubmitAsync(commands, validity, cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        _current.SubmitAsync(commands, submitOptions, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>

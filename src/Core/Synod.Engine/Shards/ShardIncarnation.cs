@@ -236,7 +236,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
 
     /// <inheritdoc/>
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         if (commands.Count == 0)
         {
@@ -252,7 +252,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
             }
         }
 
-        return Role.AdmitAsync(commands, validity, cancellationToken);
+        return Role.AdmitAsync(commands, submitOptions, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -262,11 +262,11 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
 
     /// <summary>Queues commands that the role has admitted, and waits for their results.</summary>
     internal ValueTask<IReadOnlyList<CommandResult>> EnqueueAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
-        var submission = new WaitingCommands(commands, validity);
+        var submission = new WaitingCommands(commands, submitOptions);
         var refusal = _life.Unavailable ?? Role.FindClockDoubt();
-        if (refusal is null && validity.BorrowedTime is { } borrowed && ReadTime()?.Confirms(borrowed) != true)
+        if (refusal is null && submitOptions.BorrowedTime is { } borrowed && ReadTime()?.Confirms(borrowed) != true)
         {
             refusal = new UnavailableException(UnavailableReason.TooLate, "The command's expiry is not in this shard's time. Try again.");
         }

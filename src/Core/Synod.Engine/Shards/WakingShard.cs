@@ -17,8 +17,8 @@ internal sealed class WakingShard(Shard first, Func<CancellationToken, Task<Shar
     public ShardKey Key => _shard.Key;
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        CallAsync(shard => shard.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        CallAsync(shard => shard.SubmitAsync(commands, submitOptions, cancellationToken), cancellationToken);
 
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
         CallAsync(shard => shard.RunAsync(operation, cancellationToken), cancellationToken, operation.IsUse);

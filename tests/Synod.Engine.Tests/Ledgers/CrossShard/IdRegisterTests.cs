@@ -96,7 +96,8 @@ public class IdRegisterTests
 
         Assert.Equal(UnavailableReason.Overloaded, Assert.IsType<UnavailableException>(kept.Why).Reason);
         Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Local("t", 2)));
-        Assert.True(CommandSender.IsTermOver(Assert.Single(await bank.Shards[1].SubmitAsync([Local("t", 1)], new Validity(1), default))));
+        Assert.True(CommandSender.IsTermOver(
+            Assert.Single(await bank.Shards[1].SubmitAsync([Local("t", 1)], new SubmitOptions(1), default))));
     }
 
     [Fact]

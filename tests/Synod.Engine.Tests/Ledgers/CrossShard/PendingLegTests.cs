@@ -397,7 +397,8 @@ public class PendingLegTests
 
     // Sends commands straight to shard 0, so that no participant is told.
     private static async Task DecideAsync(ShardedBank bank, params Command[] commands) => Assert.All(
-        await bank.Shards[0].SubmitAsync(commands, new Validity(Term: 1), default), result => Assert.IsType<CommandResult.Done>(result));
+        await bank.Shards[0].SubmitAsync(commands, new SubmitOptions(Term: 1), default),
+            result => Assert.IsType<CommandResult.Done>(result));
 
     // As if each coordinator trimmed its log between any two questions. A reader that keeps asking fails the test.
     private static void LoseEveryCursor(ShardedBank bank)

@@ -50,11 +50,11 @@ internal sealed record ReadShardName : ShardOperation<string>
 internal record struct NextTransferSurrogate(AccountId Debit, AccountId Credit, Amount Amount, ulong Tip);
 
 /// <param name="IsDryRun">Takes the place of <paramref name="IsPreview"/>. A silo that skipped this field would execute a preview.</param>
-[GenerateSerializer, OmitDefaultMemberValues, Immutable, Alias("test.NextValidity")]
-internal record struct NextValiditySurrogate(
+[GenerateSerializer, OmitDefaultMemberValues, Immutable, Alias("test.NextSubmitOptions")]
+internal record struct NextSubmitOptionsSurrogate(
     long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider, LeaderTime? BorrowedTime, bool IsGathered, bool IsDryRun);
 
-internal sealed class NextConverters : IConverter<Transfer, NextTransferSurrogate>, IConverter<Validity, NextValiditySurrogate>
+internal sealed class NextConverters : IConverter<Transfer, NextTransferSurrogate>, IConverter<SubmitOptions, NextSubmitOptionsSurrogate>
 {
     private const ulong MostWithoutTip = 100;
 
@@ -67,7 +67,7 @@ internal sealed class NextConverters : IConverter<Transfer, NextTransferSurrogat
         return new NextTransferSurrogate(value.Debit, value.Credit, new Amount(amount), (ulong)(value.Amount.Value - amount));
     }
 
-    public Validity ConvertFromSurrogate(in NextValiditySurrogate surrogate) => new(surrogate.Term, surrogate.NotAfter)
+    public SubmitOptions ConvertFromSurrogate(in NextSubmitOptionsSurrogate surrogate) => new(surrogate.Term, surrogate.NotAfter)
     {
         IsAtomic = surrogate.IsAtomic,
         IsPreview = surrogate.IsPreview || surrogate.IsDryRun,
@@ -76,6 +76,6 @@ internal sealed class NextConverters : IConverter<Transfer, NextTransferSurrogat
         IsGathered = surrogate.IsGathered,
     };
 
-    public NextValiditySurrogate ConvertToSurrogate(in Validity value) => new(
+    public NextSubmitOptionsSurrogate ConvertToSurrogate(in SubmitOptions value) => new(
         value.Term, value.NotAfter, value.IsAtomic, IsPreview: false, value.IsRider, value.BorrowedTime, value.IsGathered, value.IsPreview);
 }

@@ -12,8 +12,8 @@ internal static class ShardGrainCalls
         new CallOutcome(await shard.CallAsync(new OperationCall<T>(operation), cancellationToken)).As<OperationResult<T>>().Value;
 
     public static async Task<IReadOnlyList<CommandResult>> SubmitAsync(
-        this IShardGrain shard, IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        new CallOutcome(await shard.CallAsync(SubmitCall.OfCaller(commands, validity), cancellationToken)).As<Submitted>().Results;
+        this IShardGrain shard, IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        new CallOutcome(await shard.CallAsync(SubmitCall.OfCaller(commands, submitOptions), cancellationToken)).As<Submitted>().Results;
 
     /// <summary>Names a grain call: by its operation if it runs one in a message of its own, and otherwise by its method.</summary>
     public static string NameOf(IGrainCallContext call) =>

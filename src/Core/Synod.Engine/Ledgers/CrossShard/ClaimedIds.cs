@@ -19,7 +19,7 @@ internal sealed class ClaimedIds(IIdRegister register, IdClaim claim, IReadOnlyL
     /// Carries the fencing number (term) under which the ids were reserved. Send it with the commands, so that a shard can refuse them if a
     /// newer term has begun.
     /// </summary>
-    public Validity Validity => new(claim.Term);
+    public SubmitOptions SubmitOptions => new(claim.Term);
 
     /// <summary>Releases the ids when no command was sent.</summary>
     public Task ReleaseUnusedAsync() =>

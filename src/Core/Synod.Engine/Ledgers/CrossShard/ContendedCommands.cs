@@ -9,14 +9,14 @@ namespace Synod.Engine.Ledgers;
 /// common account keep their order. The commands must have no prepared legs of their own, because waiting with those could deadlock.
 /// </summary>
 /// <param name="patience">Limits the time, and paces the waiting.</param>
-internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, Validity validity, Contention patience)
+internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, SubmitOptions submitOptions, Contention patience)
 {
     // One for each account, because a pending leg must be new to each of its accounts once.
     private readonly Dictionary<AccountId, Contention> _accounts = [];
 
     /// <summary>Submits commands, and returns their final results.</summary>
     public async Task<CommandResult[]> SubmitAsync(IReadOnlyList<Command> commands) =>
-        await RetryAsync(commands, await shard.SubmitAsync(commands, validity, CancellationToken.None));
+        await RetryAsync(commands, await shard.SubmitAsync(commands, submitOptions, CancellationToken.None));
 
     /// <summary>Returns the final results of commands that were submitted once. Failures are returned as results too.</summary>
     public async Task<CommandResult[]> RetryAsync(IReadOnlyList<Command> commands, IReadOnlyList<CommandResult> results)
@@ -77,7 +77,7 @@ internal sealed class ContendedCommands(CrossShardLedger ledger, IShard shard, V
         var ready = SelectReady(open, await FindBlockersAsync(open));
         if (ready is not [])
         {
-            var results = await shard.SubmitAsync(ready.ConvertAll(item => item.Command), validity, CancellationToken.None);
+            var results = await shard.SubmitAsync(ready.ConvertAll(item => item.Command), submitOptions, CancellationToken.None);
             foreach (var (item, result) in ready.Zip(results))
             {
                 item.Result = result;

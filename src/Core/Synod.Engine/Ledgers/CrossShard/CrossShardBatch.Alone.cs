@@ -9,12 +9,12 @@ namespace Synod.Engine.Ledgers;
 /// </content>
 internal sealed partial class CrossShardBatch
 {
-    private Task RunAloneAsync(int[] rows, Validity validity) =>
-        rows is [] ? Task.CompletedTask : RunAloneAsync(rows, validity, confirmed: []);
+    private Task RunAloneAsync(int[] rows, SubmitOptions submitOptions) =>
+        rows is [] ? Task.CompletedTask : RunAloneAsync(rows, submitOptions, confirmed: []);
 
     // A deposed leader may not know an account. So an account counts as missing only after its shard has confirmed its leadership. Only the
     // transactions that need a confirmation wait for it, and stay without a result if it throws.
-    private async Task RunAloneAsync(int[] rows, Validity validity, int[] confirmed)
+    private async Task RunAloneAsync(int[] rows, SubmitOptions submitOptions, int[] confirmed)
     {
         var transactions = Array.ConvertAll(rows, row => (IdOf(row), _rows[row].Home, new TransferList(TransactionOf(row).Transfers)));
         var (lastAborts, assets) = await _ledger.PriorFactsAsync(transactions, CancellationToken.None);
@@ -22,12 +22,12 @@ internal sealed partial class CrossShardBatch
         {
             if (group.Key is not { } shard)
             {
-                await RunWithFactsAsync([.. group], lastAborts, assets, validity);
+                await RunWithFactsAsync([.. group], lastAborts, assets, submitOptions);
                 return;
             }
 
             await _ledger.Shards[shard].RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
-            await RunAloneAsync([.. group], validity, [.. confirmed, shard]);
+            await RunAloneAsync([.. group], submitOptions, [.. confirmed, shard]);
         }));
 
         // A refusal names the first missing account.
@@ -39,13 +39,13 @@ internal sealed partial class CrossShardBatch
     }
 
     private async Task RunWithFactsAsync(
-        int[] rows, Dictionary<TransactionId, int> lastAborts, Dictionary<AccountId, Asset> assets, Validity validity)
+        int[] rows, Dictionary<TransactionId, int> lastAborts, Dictionary<AccountId, Asset> assets, SubmitOptions submitOptions)
     {
-        var steps = new StepSender(validity);
+        var steps = new StepSender(submitOptions);
         await Task.WhenAll(rows.GroupBy(HomeToAsk).Select(async group =>
         {
             int[] open = group.Key is { } home
-                ? await AnswerDecidedOrRefusedAsync(_ledger.Shards[home], [.. group], RefusalOf, validity)
+                ? await AnswerDecidedOrRefusedAsync(_ledger.Shards[home], [.. group], RefusalOf, submitOptions)
                 : [.. group];
             var results = await TransactionRounds.RunAsync(steps, Array.ConvertAll(open, Create));
             foreach (var (row, result) in open.Zip(results))

@@ -41,7 +41,7 @@ internal sealed partial class CrossShardBatch
         var byHome = RowsByHome(Step.Decide, Advance(group, rows.Except(later), AfterVotes));
         var decisions = Start(byHome, (home, own) => group.RunAsync(NumbersOf(own), async () =>
         {
-            await DecideAsync(home, own, group.ValidityFor(NumbersOf(own)));
+            await DecideAsync(home, own, group.SubmitOptionsFor(NumbersOf(own)));
             Array.ForEach(own, row => Detach(group, row));
         }));
         await _ledger.Late.WaitAsync(decisions);
@@ -92,7 +92,7 @@ internal sealed partial class CrossShardBatch
         {
             if (_rows[row].Next is Step.Alone or Step.Abort)
             {
-                await RunAloneAsync([row], group.Validity);
+                await RunAloneAsync([row], group.SubmitOptions);
             }
 
             group.End(number, _results[number]);

@@ -20,9 +20,9 @@ internal sealed partial class CrossShardBatch
     }
 
     /// <summary>Aborts the refused attempts, and waits until their legs are released, so that no check meets those legs.</summary>
-    private async Task AbortRefusedAsync(Validity validity)
+    private async Task AbortRefusedAsync(SubmitOptions submitOptions)
     {
-        await RunStepAsync(RowsByHome(Step.Abort), (home, rows) => AbortAsync(home, Array.FindAll(rows, HasPreparedLeg), validity));
+        await RunStepAsync(RowsByHome(Step.Abort), (home, rows) => AbortAsync(home, Array.FindAll(rows, HasPreparedLeg), submitOptions));
         await RunStepAsync(LegsByShard(Step.Abort), ReleaseAsync);
         foreach (var row in RowsAt(Step.Abort))
         {
@@ -33,7 +33,7 @@ internal sealed partial class CrossShardBatch
 
     private bool HasPreparedLeg(int row) => Array.Exists(_legs[_rows[row].Legs], leg => leg.IsPrepared);
 
-    private async Task AbortAsync(IShard home, int[] rows, Validity validity)
+    private async Task AbortAsync(IShard home, int[] rows, SubmitOptions submitOptions)
     {
         if (rows is [])
         {
@@ -41,7 +41,7 @@ internal sealed partial class CrossShardBatch
         }
 
         Command[] aborts = [.. rows.Select(row => new AbortTransaction(IdOf(row), _rows[row].Attempt))];
-        foreach (var (row, result) in rows.Zip(await home.SubmitAsync(aborts, validity, CancellationToken.None)))
+        foreach (var (row, result) in rows.Zip(await home.SubmitAsync(aborts, submitOptions, CancellationToken.None)))
         {
             _rows[row].Attempt++;
             _rows[row].Abort = result is CommandResult.Done { IsRepeat: false } done ? new(done.Place.Index, done.Leaf) : null;
@@ -67,7 +67,7 @@ internal sealed partial class CrossShardBatch
     }
 
     /// <summary>Moves each checked transaction on to its next attempt or its refusal, or keeps it for the next round's check.</summary>
-    private async Task CheckAsync(Validity validity, Contention patience)
+    private async Task CheckAsync(SubmitOptions submitOptions, Contention patience)
     {
         if (RowsAt(Step.Check) is not [_, ..] rows)
         {
@@ -82,7 +82,7 @@ internal sealed partial class CrossShardBatch
 
         var results = Array.ConvertAll<Row, CommandResult?>(
             _rows, row => row.IsRefusalCurrent ? new CommandResult.Refused(row.Refusal!) : null);
-        var preview = validity with { IsPreview = true };
+        var preview = submitOptions with { IsPreview = true };
         await Task.WhenAll(rows.Where(row => results[row] is null).GroupBy(row => _rows[row].RefusedBy).Select(async ofShard =>
         {
             int[] some = [.. ofShard.Take(BatchSyntax.MaxItemsTogether)];
@@ -145,11 +145,12 @@ internal sealed partial class CrossShardBatch
     /// a concurrent run may have executed a transaction, and its effects may be the very cause of the refusal.
     /// </summary>
     /// <returns>The transactions that still have no result.</returns>
-    private async Task<int[]> AnswerDecidedOrRefusedAsync(IShard home, int[] rows, Func<int, Refusal?> refusalOf, Validity validity)
+    private async Task<int[]> AnswerDecidedOrRefusedAsync(
+        IShard home, int[] rows, Func<int, Refusal?> refusalOf, SubmitOptions submitOptions)
     {
         Command[] queries = [.. rows.Select(row => CrossShardTransaction.QueryFor(TransactionOf(row)))];
         var open = new List<int>();
-        foreach (var (row, answer) in rows.Zip(await home.SubmitAsync(queries, validity, CancellationToken.None)))
+        foreach (var (row, answer) in rows.Zip(await home.SubmitAsync(queries, submitOptions, CancellationToken.None)))
         {
             if (CrossShardTransaction.EarlierResultIn(answer) is { } earlier)
             {

@@ -81,12 +81,12 @@ internal sealed partial class CrossShardBatch
     public Task FirstRound => _firstRound.Task;
 
     /// <summary>Completes when every transaction has its result. The commits follow in the background.</summary>
-    /// <param name="validity">Carries the id register's fencing number (term) under which the transaction ids were reserved.</param>
-    public async Task RunAsync(Validity validity)
+    /// <param name="submitOptions">Carries the id register's fencing number (term) under which the transaction ids were reserved.</param>
+    public async Task RunAsync(SubmitOptions submitOptions)
     {
         try
         {
-            await RunRoundsAsync(validity);
+            await RunRoundsAsync(submitOptions);
         }
         catch (Exception e) when (e is UnavailableException or StoreException or NoQuorumException)
         {
@@ -97,7 +97,7 @@ internal sealed partial class CrossShardBatch
         }
     }
 
-    private async Task RunRoundsAsync(Validity validity)
+    private async Task RunRoundsAsync(SubmitOptions submitOptions)
     {
         var patience = _ledger.NewContention();
         var alone = new List<Task>();
@@ -107,17 +107,17 @@ internal sealed partial class CrossShardBatch
             Advance(Step.Prepare, AfterFacts);
             do
             {
-                await CheckAsync(validity, patience);
-                await AttemptAsync(validity);
+                await CheckAsync(submitOptions, patience);
+                await AttemptAsync(submitOptions);
 
                 // These start at once, since they may have legs that the next check waits for.
-                alone.Add(RunAloneAsync(RowsAt(Step.Alone), validity));
+                alone.Add(RunAloneAsync(RowsAt(Step.Alone), submitOptions));
                 Advance(Step.Alone, _ => Step.None);
                 _firstRound.TrySetResult();
             }
             while (Array.Exists(_rows, row => row.Next == Step.Check));
 
-            await RunStepAsync(RowsByHome(Step.Refuse), (home, rows) => AnswerDecidedOrRefusedAsync(home, rows, RefusalOf, validity));
+            await RunStepAsync(RowsByHome(Step.Refuse), (home, rows) => AnswerDecidedOrRefusedAsync(home, rows, RefusalOf, submitOptions));
         }
         finally
         {
@@ -128,14 +128,14 @@ internal sealed partial class CrossShardBatch
         Refusal? RefusalOf(int row) => _rows[row].Refusal;
     }
 
-    private async Task AttemptAsync(Validity validity)
+    private async Task AttemptAsync(SubmitOptions submitOptions)
     {
         await RunStepAsync(LegsByShard(Step.Prepare), PrepareAsync);
         Advance(Step.Prepare, AfterVotes);
-        await RunStepAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, validity));
+        await RunStepAsync(RowsByHome(Step.Decide), (home, rows) => DecideAsync(home, rows, submitOptions));
         _ledger.InBackground(() => RunStepAsync(LegsByShard(Step.Commit), CommitAsync));
         Advance(Step.Commit, _ => Step.None);
-        await AbortRefusedAsync(validity);
+        await AbortRefusedAsync(submitOptions);
     }
 
     private async Task FindFactsAsync(IShard shard, int[] rows, int[] legs)
@@ -204,13 +204,13 @@ internal sealed partial class CrossShardBatch
         return next;
     }
 
-    private async Task DecideAsync(IShard home, int[] rows, Validity validity)
+    private async Task DecideAsync(IShard home, int[] rows, SubmitOptions submitOptions)
     {
         var first = Array.ConvertAll(rows, row => _rows[row].Legs.Start.Value);
         var steps = StepBatch.Decide(
             _batch.Transactions.Select(NumbersOf(rows)), Array.ConvertAll(first, leg => TermsOf(leg) with { Other = _legs[leg].Shard }),
             VotesOf(first), Array.ConvertAll(rows, FurtherVotesOf));
-        var answers = await home.SubmitAsync(steps, validity, CancellationToken.None);
+        var answers = await home.SubmitAsync(steps, submitOptions, CancellationToken.None);
         for (var i = 0; i < rows.Length; i++)
         {
             ref var row = ref _rows[rows[i]];

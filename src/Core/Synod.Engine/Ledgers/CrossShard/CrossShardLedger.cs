@@ -58,7 +58,7 @@ internal sealed class CrossShardLedger(IReadOnlyList<IShard> shards, ShardLayout
     /// the shard later asks the coordinator shard for the outcome.
     /// </summary>
     public static async Task CommitAsync(IShard participant, IReadOnlyList<Command> commits) => await participant.SubmitAsync(
-        commits, new Validity { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
+        commits, new SubmitOptions { IsRider = commits.Count <= MaxRiders }, CancellationToken.None);
 
     /// <summary>
     /// Creates the retry state for a command that may be refused because of funds set aside for cross-shard transactions.

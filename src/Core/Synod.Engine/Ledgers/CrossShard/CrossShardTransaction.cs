@@ -257,7 +257,7 @@ internal sealed class CrossShardTransaction(
     {
         var isScheduledPastFreeze = command is SubmitTransaction { PastFreeze: true, Pending.PostAt: not null }
             or ReverseTransaction { PastFreeze: true, Pending.PostAt: not null };
-        if (!isScheduledPastFreeze || steps.Validity.IsPreview
+        if (!isScheduledPastFreeze || steps.SubmitOptions.IsPreview
             || await FreezeNotes.TryNoteFrozenAsync(ledger, home, transfers, _contention))
         {
             return null;
@@ -387,7 +387,7 @@ internal sealed class CrossShardTransaction(
         Command step = shard == home
             ? Decide(new Agreement(_attempt, new ValueList<Asset>(_assets), placeholders))
             : Prepare(shard.Key.Number);
-        var preview = new ContendedCommands(ledger, shard, steps.Validity with { IsPreview = true }, _contention);
+        var preview = new ContendedCommands(ledger, shard, steps.SubmitOptions with { IsPreview = true }, _contention);
         return (await preview.SubmitAsync([step]))[0] switch
         {
             CommandResult.Refused refused when refused.Why.Code == why.Code => (false, await RefuseAsync(refused.Why)),

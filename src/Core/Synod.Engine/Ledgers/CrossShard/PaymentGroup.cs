@@ -8,22 +8,22 @@ namespace Synod.Engine.Ledgers;
 /// </summary>
 /// <param name="payments">The payments, by their numbers in the batch.</param>
 /// <param name="claim">The claim of their ids.</param>
-/// <param name="validity">
+/// <param name="submitOptions">
 /// The conditions that are sent to the shards with the payments, such as the fencing number under which their ids were reserved.
 /// </param>
 /// <param name="background">Counts the group's work, which goes on after a caller is answered.</param>
-internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim, Validity validity, WorkCount background)
+internal sealed class PaymentGroup(WaitingPayment[] payments, SharedClaim claim, SubmitOptions submitOptions, WorkCount background)
 {
     /// <summary>
     /// The conditions that are sent to the shards with the payments, such as the fencing number under which their ids were reserved.
     /// </summary>
-    public Validity Validity => validity;
+    public SubmitOptions SubmitOptions => submitOptions;
 
     /// <summary>
-    /// Returns the <see cref="Validity"/> for a call that decides these payments, with a callback that ends each payment as soon as its
-    /// result is final. A finished payment then does not wait while the call finds out what became of a lost message.
+    /// Returns the <see cref="SubmitOptions"/> for a call that decides these payments, with a callback that ends each payment as soon as
+    /// its result is final. A finished payment then does not wait while the call finds out what became of a lost message.
     /// </summary>
-    public Validity ValidityFor(int[] numbers) => validity with { OnFinal = (index, result) => End(numbers[index], result) };
+    public SubmitOptions SubmitOptionsFor(int[] numbers) => submitOptions with { OnFinal = (index, result) => End(numbers[index], result) };
 
     /// <inheritdoc cref="SharedClaim.HasEnded"/>
     public bool HasEnded(int number) => claim.HasEnded(number);

@@ -7,8 +7,8 @@ namespace Synod.Engine.Ledgers;
 /// Sends the steps of one request's <see cref="CrossShardTransaction"/>s. Transactions that start together share one call for each shard
 /// and kind of step. Those that a response lets continue share their next calls in the same way. No step waits for another's response.
 /// </summary>
-/// <param name="validity">Carries the id register's fencing number (term) under which the transactions' ids were reserved.</param>
-internal sealed class StepSender(Validity validity)
+/// <param name="submitOptions">Carries the id register's fencing number (term) under which the transactions' ids were reserved.</param>
+internal sealed class StepSender(SubmitOptions submitOptions)
 {
     private readonly Lock _lock = new();
 
@@ -17,7 +17,7 @@ internal sealed class StepSender(Validity validity)
     private int _gatherings;
 
     /// <summary>The conditions under which the shards execute the steps.</summary>
-    public Validity Validity => validity;
+    public SubmitOptions SubmitOptions => submitOptions;
 
     /// <summary>Starts a task for each item, and sends their first steps together. Completes when all tasks have.</summary>
     public Task RunTogetherAsync<T>(IEnumerable<T> items, Func<T, Task> run)
@@ -96,7 +96,7 @@ internal sealed class StepSender(Validity validity)
                 return;
             }
 
-            var results = await shard.SubmitAsync(commands, validity, CancellationToken.None);
+            var results = await shard.SubmitAsync(commands, submitOptions, CancellationToken.None);
             Gather(() =>
             {
                 foreach (var (step, result) in steps.Zip(results))

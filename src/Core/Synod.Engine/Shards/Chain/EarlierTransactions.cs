@@ -29,7 +29,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
                 .Where(i => source[i] is ChangeMetadata or ChangeAccount { Metadata: not null })
                 .Select(i => new TakenCommands(source, i, 1)),
         ];
-        return updates.Length > 0 && source.Validity.IsIndivisible ? [commands] : updates;
+        return updates.Length > 0 && source.SubmitOptions.IsIndivisible ? [commands] : updates;
     }
 
     /// <summary>Reads the facts of earlier blocks that a batch of commands needs.</summary>

@@ -61,7 +61,7 @@ internal sealed class ReadableCommands(Func<IReadOnlyList<TakenCommands>, ValueT
         {
             var (source, first, count) = commands;
             _failuresLeft--;
-            if (_failuresLeft <= 0 || count == 1 || source.Validity.IsIndivisible || source.Steps is not null)
+            if (_failuresLeft <= 0 || count == 1 || source.SubmitOptions.IsIndivisible || source.Steps is not null)
             {
                 LeftOut.Add((commands, e));
                 return;

@@ -7,7 +7,7 @@ namespace Synod.Engine.Shards;
 /// Commands that one caller submitted together, and their results so far. The shard's loop takes them in order. The caller may give up at
 /// any time, and then learns for each command whether it can still happen.
 /// </summary>
-internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity validity = default)
+internal sealed class WaitingCommands(IReadOnlyList<Command> commands, SubmitOptions submitOptions = default)
 {
     private readonly Lock _lock = new();
 
@@ -24,7 +24,7 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
 
     public int Count => commands.Count;
 
-    public Validity Validity => validity;
+    public SubmitOptions SubmitOptions => submitOptions;
 
     /// <summary>The caller's trace activity; null if tracing is off.</summary>
     public Activity? Caller { get; } = ShardTracing.Caller;
@@ -79,7 +79,7 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
             return UnavailableException.Deleted(draft.Key.Ledger);
         }
 
-        if (draft.Timestamp > validity.NotAfter)
+        if (draft.Timestamp > submitOptions.NotAfter)
         {
             return new UnavailableException(
                 UnavailableReason.TooLate, "The command waited too long in the queue, and was not executed. Try again.");
@@ -87,7 +87,7 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
 
         // Fencing: a register keeps transaction ids unique across shards, and each new register begins a higher "term". New ids must have
         // been registered in the current term. Commands that carry no term fail too, so that no new id bypasses the register.
-        if (validity.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name)) && HasNewIds)
+        if (submitOptions.Term < TermSetting.TermIn(draft.FindSetting(TermSetting.Name)) && HasNewIds)
         {
             return new UnavailableException(
                 UnavailableReason.TermOver, "Another process has taken over the ledger's register of ids. Try again.");
@@ -179,7 +179,8 @@ internal sealed class WaitingCommands(IReadOnlyList<Command> commands, Validity 
         _ => commands.Any(command => command is SubmitTransaction or ReverseTransaction or CapturePending or DecideTransaction),
     };
 
-    private TakenCommands Next(int limit) => new(this, _taken, validity.IsIndivisible ? Count - _taken : Math.Min(Count - _taken, limit));
+    private TakenCommands Next(int limit) =>
+        new(this, _taken, submitOptions.IsIndivisible ? Count - _taken : Math.Min(Count - _taken, limit));
 
     private void CompleteIfAnswered()
     {

@@ -15,7 +15,7 @@ namespace Synod.Engine.Shards;
 /// <param name="send">Makes one attempt to send the commands. It returns null if the request or its response was lost.</param>
 /// <param name="options">The timeouts.</param>
 internal sealed class CommandSender(
-    IShard shard, Func<IReadOnlyList<Command>, Validity, CancellationToken, Task<IReadOnlyList<CommandResult>?>> send,
+    IShard shard, Func<IReadOnlyList<Command>, SubmitOptions, CancellationToken, Task<IReadOnlyList<CommandResult>?>> send,
     ShardOptions options, TimeProvider time)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -41,19 +41,19 @@ internal sealed class CommandSender(
 
     /// <inheritdoc cref="IShard.SubmitAsync"/>
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
-        var (results, lost) = await SendUntilAnsweredAsync(commands, validity with { OnFinal = null }, cancellationToken);
-        if (lost is null || validity.IsPreview || commands.Zip(results).All(pair => IsFinal(pair.First, pair.Second)))
+        var (results, lost) = await SendUntilAnsweredAsync(commands, submitOptions with { OnFinal = null }, cancellationToken);
+        if (lost is null || submitOptions.IsPreview || commands.Zip(results).All(pair => IsFinal(pair.First, pair.Second)))
         {
             return results;
         }
 
-        for (var i = 0; validity.OnFinal is not null && i < results.Count; i++)
+        for (var i = 0; submitOptions.OnFinal is not null && i < results.Count; i++)
         {
             if (IsFinal(commands[i], results[i]))
             {
-                validity.OnFinal(i, results[i]);
+                submitOptions.OnFinal(i, results[i]);
             }
         }
 
@@ -83,7 +83,7 @@ internal sealed class CommandSender(
 
     /// <returns>The results of the last attempt, and the latest attempt that got no response (null if every attempt got one).</returns>
     private async ValueTask<(IReadOnlyList<CommandResult> Results, Copy? Lost)> SendUntilAnsweredAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
         Copy? lost = null;
@@ -104,7 +104,8 @@ internal sealed class CommandSender(
                 return (AllFailed(commands, e), lost);
             }
 
-            var results = await send(commands, validity with { BorrowedTime = copy.Borrowed, NotAfter = copy.NotAfter }, cancellationToken);
+            var results = await send(
+                commands, submitOptions with { BorrowedTime = copy.Borrowed, NotAfter = copy.NotAfter }, cancellationToken);
             if (results is null)
             {
                 lost = copy with { Earlier = lost };

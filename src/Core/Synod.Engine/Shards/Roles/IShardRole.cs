@@ -37,7 +37,7 @@ internal interface IShardRole
 
     /// <summary>Refuses the commands that this role cannot execute, and queues the others.</summary>
     ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken);
 
     /// <summary>
     /// Completes when the shard's state is as current as this role can ensure, and its newest block has a timestamp at or after

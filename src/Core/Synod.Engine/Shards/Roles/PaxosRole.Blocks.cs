@@ -142,7 +142,7 @@ internal sealed partial class PaxosRole
     // over this shard.
     private async ValueTask<History> ReadHistoryAsync(PendingBlock pending, LookAhead? ahead, CancellationToken cancellationToken)
     {
-        var isIndivisible = pending.Taken is [{ Source.Validity.IsIndivisible: true }];
+        var isIndivisible = pending.Taken is [{ Source.SubmitOptions.IsIndivisible: true }];
         try
         {
             var maxBytes = isIndivisible ? pending.MaxBytesTogether : EarlierTransactions.MaxBytes;
@@ -185,7 +185,7 @@ internal sealed partial class PaxosRole
     private List<TakenCommands> Take(int limit)
     {
         var taken = _mailbox.Take(limit);
-        if (taken is not [var (source, first, count)] || source.Validity.IsIndivisible || !_expectsNew || !AreManyTransactions(taken))
+        if (taken is not [var (source, first, count)] || source.SubmitOptions.IsIndivisible || !_expectsNew || !AreManyTransactions(taken))
         {
             return taken;
         }

@@ -475,8 +475,8 @@ internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts
     }
 
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        shard.EnqueueAsync(commands, validity, cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        shard.EnqueueAsync(commands, submitOptions, cancellationToken);
 
     public Task ConfirmAsync(Timestamp time)
     {

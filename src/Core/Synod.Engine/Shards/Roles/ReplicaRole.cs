@@ -15,7 +15,7 @@ internal sealed class ReplicaRole(ShardIncarnation shard, ShardParts parts) : IS
     public Task RunAsync(CancellationToken cancellationToken) => throw new InvalidOperationException("A follower's copy has no loop.");
 
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
         Shard.AnswerAll(commands, new CommandResult.Failed(Shard.OnlyFollows));
 
     // A read as of a time is final only once a block of that time or later exists. A read replica cannot make one, so it refuses later

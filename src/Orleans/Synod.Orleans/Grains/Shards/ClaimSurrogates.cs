@@ -2,11 +2,11 @@ using Riok.Mapperly.Abstractions;
 
 namespace Synod.Grains.Surrogates;
 
-// The serialized forms of a command's Validity, and of the messages of the id register, which keeps transaction ids unique across shards.
-// As in Grains.Abstractions, a field's id is its position.
+// The serialized forms of SubmitOptions, and of the messages of the id register, which keeps transaction ids unique across shards. As in
+// Grains.Abstractions, a field's id is its position.
 
 [GenerateSerializer, Immutable, Alias("synod.Validity")]
-internal record struct ValiditySurrogate(
+internal record struct SubmitOptionsSurrogate(
     long Term, Timestamp? NotAfter, bool IsAtomic, bool IsPreview, bool IsRider, LeaderTime? BorrowedTime, bool IsGathered);
 
 [GenerateSerializer, Immutable, Alias("synod.LeaderTime")]
@@ -23,19 +23,19 @@ internal record struct IdReleaseSurrogate(long Term, long Number, ulong[] Height
 
 [RegisterConverter, Mapper]
 internal sealed partial class ClaimConverters :
-    IGeneratedConverter<Validity, ValiditySurrogate>,
+    IGeneratedConverter<SubmitOptions, SubmitOptionsSurrogate>,
     IGeneratedConverter<LeaderTime, LeaderTimeSurrogate>,
     IGeneratedConverter<IdsAndHomes, IdsAndHomesSurrogate>,
     IGeneratedConverter<IdClaim, IdClaimSurrogate>,
     IGeneratedConverter<IdRelease, IdReleaseSurrogate>
 {
     // The callback stays in the caller's process.
-    [MapperIgnoreTarget(nameof(Validity.OnFinal))]
-    public partial Validity FromSurrogate(ValiditySurrogate surrogate);
+    [MapperIgnoreTarget(nameof(SubmitOptions.OnFinal))]
+    public partial SubmitOptions FromSurrogate(SubmitOptionsSurrogate surrogate);
 
-    [MapperIgnoreSource(nameof(Validity.OnFinal))]
-    [MapperIgnoreSource(nameof(Validity.IsIndivisible))]
-    public partial ValiditySurrogate ToSurrogate(Validity value);
+    [MapperIgnoreSource(nameof(SubmitOptions.OnFinal))]
+    [MapperIgnoreSource(nameof(SubmitOptions.IsIndivisible))]
+    public partial SubmitOptionsSurrogate ToSurrogate(SubmitOptions value);
 
     public partial LeaderTime FromSurrogate(LeaderTimeSurrogate surrogate);
     public partial LeaderTimeSurrogate ToSurrogate(LeaderTime value);

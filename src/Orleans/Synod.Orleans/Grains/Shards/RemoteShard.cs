@@ -47,8 +47,8 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time) { FindBorrowed = () => Times?.Find(_name) };
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken) =>
-        Sender.SubmitAsync(commands, validity, cancellationToken);
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        Sender.SubmitAsync(commands, submitOptions, cancellationToken);
 
     public async ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
@@ -68,14 +68,14 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
         await CallWithRetriesAsync<object?>(new ReleaseCall(release), isSmall: true, CancellationToken.None);
 
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         if (places.BeginCall(_name, out var calls) is { } refusal)
         {
             return AllFailed(commands, refusal);
         }
 
-        var call = SubmitCall.OfCaller(commands, validity);
+        var call = SubmitCall.OfCaller(commands, submitOptions);
         try
         {
             if (!MayShareMessage(call.Commands))

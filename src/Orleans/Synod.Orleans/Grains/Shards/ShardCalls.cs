@@ -31,24 +31,25 @@ internal readonly record struct CallOutcome(object? Answer, Exception? Failure =
 /// A call that submits commands. It carries its caller's author and trace context, since it may share a message with other callers.
 /// </summary>
 [Alias("synod.SubmitCall")]
-internal sealed record SubmitCall(IReadOnlyList<Command> Commands, Validity Validity, string? Author, string? Trace, string? TraceState)
+internal sealed record SubmitCall(
+    IReadOnlyList<Command> Commands, SubmitOptions SubmitOptions, string? Author, string? Trace, string? TraceState)
     : IShardCall
 {
-    public static SubmitCall OfCaller(IReadOnlyList<Command> commands, Validity validity)
+    public static SubmitCall OfCaller(IReadOnlyList<Command> commands, SubmitOptions submitOptions)
     {
         // The bytes of a batch in columns cannot carry formulas or extended options, so a batch that has them is sent as single commands.
         var sent = commands is TransactionBatch batch && (batch.HasFormulas || ExtendedOptions.AreIn(batch))
             ? commands.ToArray()
             : commands;
         var author = Authorship.Current == AuthorId.None ? null : Authorship.Current.ToString();
-        return new SubmitCall(sent, validity, author, Activity.Current?.Id, Activity.Current?.TraceStateString);
+        return new SubmitCall(sent, submitOptions, author, Activity.Current?.Id, Activity.Current?.TraceStateString);
     }
 
     public async Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken)
     {
         Authorship.Current = AuthorId.TryParse(Author, out var author) ? author : AuthorId.None;
         using var activity = ShardTracing.StartSubmission(Trace, TraceState);
-        return new Submitted(await shard.SubmitAsync(Commands, Validity, cancellationToken), shard.ReadTime());
+        return new Submitted(await shard.SubmitAsync(Commands, SubmitOptions, cancellationToken), shard.ReadTime());
     }
 }
 

@@ -17,7 +17,7 @@ internal sealed partial class ShardGrain
 
     /// <summary>Executes commands. If there is only one command, its result includes the affected transaction.</summary>
     public async Task<IReadOnlyList<CommandResult>> SubmitAsync(
-        IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         // These two batch types store their commands in columns. Avoid their indexers, which allocate a command object.
         var areColumns = commands is TransactionBatch or StepBatch;
@@ -32,7 +32,7 @@ internal sealed partial class ShardGrain
             refusal = await fencing.FindRefusalAsync(cancellationToken);
         }
 
-        if (refusal is null && validity.BorrowedTime is not null && _shard!.Unavailable is not null)
+        if (refusal is null && submitOptions.BorrowedTime is not null && _shard!.Unavailable is not null)
         {
             refusal = await AwaitStartAsync(cancellationToken);
         }
@@ -40,14 +40,14 @@ internal sealed partial class ShardGrain
         // Only a client's batch needs a memory reservation here. The service's own commands are not counted. Nor are the steps of
         // cross-shard transactions: their coordinator has counted them already, and funds stay blocked on other shards until those steps
         // run.
-        var isBatch = commands is not StepBatch && commands.Count > 1 && !validity.IsGathered
+        var isBatch = commands is not StepBatch && commands.Count > 1 && !submitOptions.IsGathered
             && (areColumns || commands[0] is not (CrossShardCommand or ChangeSetting));
         using var lease = refusal is null && isBatch ? Memory.Commands.Lease(_shard!.Key.Ledger) : null;
         if (lease is not null)
         {
             // Check again whether another cluster has taken over from this one (the fence), since that may happen during the wait for
             // memory.
-            refusal = await ReserveAsync(lease, commands, validity, cancellationToken) ?? fencing.Fence;
+            refusal = await ReserveAsync(lease, commands, submitOptions, cancellationToken) ?? fencing.Fence;
         }
 
         // Refuse if the ledger is being closed as idle. This check cannot race, because only this activation's thread closes the shard.
@@ -62,17 +62,17 @@ internal sealed partial class ShardGrain
             return commands.Select(CommandResult (_) => new CommandResult.Failed(refusal)).ToArray();
         }
 
-        if (validity.IsRider)
+        if (submitOptions.IsRider)
         {
-            return await UseShardAsync(s => QueueAsync(s, commands, validity), cancellationToken);
+            return await UseShardAsync(s => QueueAsync(s, commands, submitOptions), cancellationToken);
         }
 
-        var results = await UseShardAsync(s => s.SubmitAsync(commands, validity, cancellationToken), cancellationToken);
+        var results = await UseShardAsync(s => s.SubmitAsync(commands, submitOptions, cancellationToken), cancellationToken);
         if (results is [CommandResult.Done done] && FirstTransactionOf(commands) is { } id)
         {
             results = [await WithTransactionAsync(done, id, cancellationToken)];
         }
-        else if (validity.IsGathered)
+        else if (submitOptions.IsGathered)
         {
             results = results.Select(WithFreshTransaction).ToArray();
         }
@@ -167,11 +167,11 @@ internal sealed partial class ShardGrain
     // Reserves memory for a batch, and returns the refusal or null. It waits for memory instead of refusing at once, because one request
     // may have parts for several shards of this silo that do not all fit at the same time.
     private static async ValueTask<UnavailableException?> ReserveAsync(
-        MemoryLease lease, IReadOnlyList<Command> commands, Validity validity, CancellationToken cancellationToken)
+        MemoryLease lease, IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
         try
         {
-            var bytes = MemoryCosts.Of(commands, maySpanShards: false, validity.IsAtomic || validity.IsPreview);
+            var bytes = MemoryCosts.Of(commands, maySpanShards: false, submitOptions.IsAtomic || submitOptions.IsPreview);
             await lease.GrowToAsync(bytes, cancellationToken);
             return null;
         }
@@ -188,9 +188,10 @@ internal sealed partial class ShardGrain
     // Queues riders, which are commands that wait for the shard's next block instead of starting one. It does not wait for that block, and
     // returns results only if the commands are refused at once. Waiting for the block would delay the sender's next message, which may be
     // the one that starts that block.
-    private static async ValueTask<IReadOnlyList<CommandResult>> QueueAsync(Shard shard, IReadOnlyList<Command> riders, Validity validity)
+    private static async ValueTask<IReadOnlyList<CommandResult>> QueueAsync(
+        Shard shard, IReadOnlyList<Command> riders, SubmitOptions submitOptions)
     {
-        var results = shard.SubmitAsync(riders, validity, CancellationToken.None).AsTask();
+        var results = shard.SubmitAsync(riders, submitOptions, CancellationToken.None).AsTask();
         return results.IsCompleted ? await results : Array.Empty<CommandResult>();
     }
 

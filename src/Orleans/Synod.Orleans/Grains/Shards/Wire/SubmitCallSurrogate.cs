@@ -6,7 +6,7 @@ namespace Synod.Grains.Surrogates;
 /// </summary>
 [GenerateSerializer, Immutable, Alias("synod.Submission")]
 internal record struct SubmitCallSurrogate(
-    Command[]? Commands, TransactionBatch? Transactions, StepBatch? Steps, Validity Validity, string? Author, string? Trace,
+    Command[]? Commands, TransactionBatch? Transactions, StepBatch? Steps, SubmitOptions SubmitOptions, string? Author, string? Trace,
     string? TraceState);
 
 [RegisterConverter]
@@ -15,14 +15,14 @@ internal sealed class SubmitCallConverter : IConverter<SubmitCall, SubmitCallSur
     public SubmitCall ConvertFromSurrogate(in SubmitCallSurrogate surrogate)
     {
         var commands = surrogate.Commands ?? surrogate.Transactions ?? (IReadOnlyList<Command>)surrogate.Steps!;
-        return new SubmitCall(commands, surrogate.Validity, surrogate.Author, surrogate.Trace, surrogate.TraceState);
+        return new SubmitCall(commands, surrogate.SubmitOptions, surrogate.Author, surrogate.Trace, surrogate.TraceState);
     }
 
     public SubmitCallSurrogate ConvertToSurrogate(in SubmitCall value)
     {
         var commands = value.Commands is TransactionBatch or StepBatch ? null : value.Commands.ToArray();
         return new SubmitCallSurrogate(
-            commands, value.Commands as TransactionBatch, value.Commands as StepBatch, value.Validity, value.Author, value.Trace,
+            commands, value.Commands as TransactionBatch, value.Commands as StepBatch, value.SubmitOptions, value.Author, value.Trace,
             value.TraceState);
     }
 }

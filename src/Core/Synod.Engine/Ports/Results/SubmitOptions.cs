@@ -1,8 +1,9 @@
 namespace Synod.Engine.Ports;
 
 /// <summary>
-/// The conditions that are sent to a shard together with commands. The shard checks them each time it executes the commands. So a request
-/// that was delayed, in the network or behind a block whose outcome is unknown, cannot take effect after its sender has given up on it.
+/// The options that are sent to a shard together with commands. The shard checks the term and the deadline each time it executes the
+/// commands. So a request that was delayed, in the network or behind a block whose outcome is unknown, cannot take effect after its sender
+/// has given up on it.
 /// </summary>
 /// <param name="Term">
 /// The fencing number of the register that keeps transaction ids unique, as it was when the commands' new ids were reserved there
@@ -11,7 +12,7 @@ namespace Synod.Engine.Ports;
 /// <param name="NotAfter">
 /// The deadline: the latest timestamp of a block that may contain the commands, by the shard's clock; null for none.
 /// </param>
-public readonly record struct Validity(long Term, Timestamp? NotAfter = null)
+public readonly record struct SubmitOptions(long Term, Timestamp? NotAfter = null)
 {
     /// <summary>True if all of the commands get their entries in one block, or none does.</summary>
     public bool IsAtomic { get; init; }
