@@ -67,7 +67,7 @@ public class LayerTests
         ["Grains/Shards/ShardGrain -> Grains/Silos/SiloFencing"] =
             "a shard takes no command before its silo knows that it is not fenced",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
-        ["Shards/ShardIncarnation -> Consortium/MemberRole"] = "a shard constructs its role",
+        ["Shards/LoadedShard -> Consortium/MemberRole"] = "a shard constructs its role",
     };
 
     // The table of src/README.md: each room of the engine, with the rooms that it may use.
@@ -97,7 +97,7 @@ public class LayerTests
             from file in FilesOf(Engine)
             from import in file.Tree.GetCompilationUnitRoot().Usings
             let other = Regex.Match(import.ToString(), @"(?<=Synod\.Engine\.)\w+").Value
-            where other != "" && other != RoomOf(file.Path) && (file.Path, other) != ("Shards/ShardIncarnation.cs", "Consortium")
+            where other != "" && other != RoomOf(file.Path) && (file.Path, other) != ("Shards/LoadedShard.cs", "Consortium")
             select $"{RoomOf(file.Path)} -> {other}";
 
         Assert.Equal(Rooms.Keys.Order(), FilesOf(Engine).Select(file => RoomOf(file.Path)).Distinct().Order());

@@ -112,25 +112,25 @@ public class OperationCodecTests
 
     private sealed record WithoutAlias : ShardOperation<int>
     {
-        internal override ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => default;
+        internal override ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => default;
     }
 
     [WireName("read-head")]
     private sealed record WithTakenAlias : ShardOperation<int>
     {
-        internal override ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => default;
+        internal override ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => default;
     }
 
     [WireName("test")]
     private sealed record WithoutNumber([Field(1)] int From, int Limit) : ShardOperation<int>
     {
-        internal override ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => default;
+        internal override ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => default;
     }
 
     [WireName("test")]
     private sealed record WithNumberTwice([Field(1)] int From, [Field(1)] int Limit) : ShardOperation<int>
     {
-        internal override ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => default;
+        internal override ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => default;
     }
 
     [WireName("test")]
@@ -138,6 +138,6 @@ public class OperationCodecTests
     {
         public int Limit { get; init; }
 
-        internal override ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => default;
+        internal override ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => default;
     }
 }

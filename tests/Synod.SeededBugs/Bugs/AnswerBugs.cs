@@ -194,7 +194,7 @@ internal static class AnswerBugs
             Harm = "A time counts as past by the leader's clock, and the next leader's, which is behind, puts a block into it.",
             Edits =
             [
-                new("Synod.Engine.ShardIncarnation", "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
+                new("Synod.Engine.LoadedShard", "time <= s.HeadTimestamp", "time <= s.HeadTimestamp || time <= Now()"),
             ],
         },
         new()

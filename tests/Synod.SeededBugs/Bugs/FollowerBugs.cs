@@ -6,7 +6,7 @@ namespace Synod.SeededBugs;
 internal static class FollowerBugs
 {
     private const string Follower = "Synod.Engine.ShardStandby";
-    private const string Shard = "Synod.Engine.ShardIncarnation";
+    private const string Shard = "Synod.Engine.LoadedShard";
     private const string Chain = "Synod.Engine.ShardChain";
 
     public static IReadOnlyList<SeededBug> All { get; } =

@@ -10,7 +10,7 @@ internal static class RegisterBugs
     private const string Claimed = "Synod.Engine.ClaimedIds";
     private const string Router = "Synod.Engine.TransactionRouter";
     private const string Sender = "Synod.Engine.CommandSender";
-    private const string Shard = "Synod.Engine.ShardIncarnation";
+    private const string Shard = "Synod.Engine.LoadedShard";
     private const string Waiting = "Synod.Engine.WaitingCommands";
     private const string LostCopy = "if (lost is null || ";
 

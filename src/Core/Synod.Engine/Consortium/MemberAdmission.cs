@@ -7,7 +7,7 @@ namespace Synod.Engine.Consortium;
 /// Refuses the commands that a consortium ledger does not support or has no memory for, before this member puts them into a signed batch
 /// (an <see cref="Order"/>).
 /// </summary>
-internal sealed class MemberAdmission(ShardIncarnation shard)
+internal sealed class MemberAdmission(LoadedShard shard)
 {
     /// <inheritdoc cref="IShardRole.AdmitAsync"/>
     public ValueTask<IReadOnlyList<CommandResult>> AdmitAsync(

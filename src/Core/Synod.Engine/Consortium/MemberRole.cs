@@ -18,7 +18,7 @@ internal sealed partial class MemberRole : IShardRole
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
-    private readonly ShardIncarnation _shard;
+    private readonly LoadedShard _shard;
     private readonly ShardParts _parts;
     private readonly ShardPorts _ports;
     private readonly ShardLife _life;
@@ -36,7 +36,7 @@ internal sealed partial class MemberRole : IShardRole
     // Null until this process has joined the ledger.
     private volatile ListChange? _member;
 
-    public MemberRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer)
+    public MemberRole(LoadedShard shard, ShardParts parts, ShardProposer proposer)
     {
         _shard = shard;
         _parts = parts;

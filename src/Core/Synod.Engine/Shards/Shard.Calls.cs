@@ -3,8 +3,8 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <content>
-/// Forwards each call to the current <see cref="ShardIncarnation"/>, which holds the shard's state and is replaced if it runs out of
-/// memory. A call that has begun stays with its incarnation even then.
+/// Forwards each call to the current <see cref="LoadedShard"/>, which holds the shard's state and is replaced if it runs out of memory. A
+/// call that has begun stays with its loaded shard even then.
 /// </content>
 public sealed partial class Shard
 {
@@ -17,31 +17,31 @@ public sealed partial class Shard
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) =>
         _current.RunAsync(operation, cancellationToken);
 
-    /// <inheritdoc cref="ShardIncarnation.FindHoldersAsync"/>
+    /// <inheritdoc cref="LoadedShard.FindHoldersAsync"/>
     internal static ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(
         IReadOnlyList<Shard> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights, CancellationToken cancellationToken) =>
-        ShardIncarnation.FindHoldersAsync([.. shards.Select(shard => shard._current)], ids, heights, cancellationToken);
+        LoadedShard.FindHoldersAsync([.. shards.Select(shard => shard._current)], ids, heights, cancellationToken);
 
-    /// <inheritdoc cref="ShardIncarnation.CheckpointAsync"/>
+    /// <inheritdoc cref="LoadedShard.CheckpointAsync"/>
     internal ValueTask<string> CheckpointAsync(CancellationToken cancellationToken) => _current.CheckpointAsync(cancellationToken);
 
-    /// <inheritdoc cref="ShardIncarnation.ForgetDamage"/>
+    /// <inheritdoc cref="LoadedShard.ForgetDamage"/>
     internal void ForgetDamage(ulong height) => _current.ForgetDamage(height);
 
-    /// <inheritdoc cref="ShardIncarnation.NoteRound"/>
+    /// <inheritdoc cref="LoadedShard.NoteRound"/>
     internal void NoteRound(BackgroundWork work, string? failure, Exception? cause = null) => _current.NoteRound(work, failure, cause);
 
-    /// <inheritdoc cref="ShardIncarnation.OfferSleepAsync"/>
+    /// <inheritdoc cref="LoadedShard.OfferSleepAsync"/>
     internal Task OfferSleepAsync(ulong size) => _current.OfferSleepAsync(size);
 
-    /// <inheritdoc cref="ShardIncarnation.DeleteTimersAsync"/>
+    /// <inheritdoc cref="LoadedShard.DeleteTimersAsync"/>
     internal Task DeleteTimersAsync(Timestamp due, CancellationToken cancellationToken) =>
         _current.DeleteTimersAsync(due, cancellationToken);
 
-    /// <inheritdoc cref="ShardIncarnation.AwaitTimedWorkAsync"/>
+    /// <inheritdoc cref="LoadedShard.AwaitTimedWorkAsync"/>
     internal Task AwaitTimedWorkAsync(Timestamp time, CancellationToken cancellationToken) =>
         _current.AwaitTimedWorkAsync(time, cancellationToken);
 
-    /// <inheritdoc cref="ShardIncarnation.RestoreAlarmAsync"/>
+    /// <inheritdoc cref="LoadedShard.RestoreAlarmAsync"/>
     internal Task<bool> RestoreAlarmAsync(CancellationToken cancellationToken) => _current.RestoreAlarmAsync(cancellationToken);
 }

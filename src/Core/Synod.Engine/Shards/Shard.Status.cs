@@ -8,37 +8,37 @@ public sealed partial class Shard
 {
     private const int MaxWarnings = 10;
 
-    /// <inheritdoc cref="ShardIncarnation.Unavailable"/>
+    /// <inheritdoc cref="LoadedShard.Unavailable"/>
     public UnavailableException? Unavailable => _current.Unavailable;
 
-    /// <inheritdoc cref="ShardIncarnation.Failure"/>
+    /// <inheritdoc cref="LoadedShard.Failure"/>
     public string? Failure => _current.Failure;
 
-    /// <inheritdoc cref="ShardIncarnation.TurnTime"/>
+    /// <inheritdoc cref="LoadedShard.TurnTime"/>
     public TimeSpan TurnTime => _current.TurnTime;
 
-    /// <inheritdoc cref="ShardIncarnation.Consortium"/>
+    /// <inheritdoc cref="LoadedShard.Consortium"/>
     public ConsortiumView? Consortium => _current.Consortium;
 
-    /// <inheritdoc cref="ShardIncarnation.Troubles"/>
+    /// <inheritdoc cref="LoadedShard.Troubles"/>
     public IEnumerable<Trouble> Troubles => _current.Troubles;
 
-    /// <inheritdoc cref="ShardIncarnation.Status"/>
+    /// <inheritdoc cref="LoadedShard.Status"/>
     public LedShard Status => _current.Status;
 
-    /// <inheritdoc cref="ShardIncarnation.Damage"/>
+    /// <inheritdoc cref="LoadedShard.Damage"/>
     public IReadOnlyList<ShardDamage> Damage => _current.Damage;
 
-    /// <inheritdoc cref="ShardIncarnation.AheadOfClock"/>
+    /// <inheritdoc cref="LoadedShard.AheadOfClock"/>
     public TimeSpan AheadOfClock => _current.AheadOfClock;
 
-    /// <inheritdoc cref="ShardIncarnation.HasLastBlock"/>
+    /// <inheritdoc cref="LoadedShard.HasLastBlock"/>
     public bool HasLastBlock => _current.HasLastBlock;
 
-    /// <inheritdoc cref="ShardIncarnation.Sleep"/>
+    /// <inheritdoc cref="LoadedShard.Sleep"/>
     public ShardSleep? Sleep => _current.Sleep;
 
-    /// <inheritdoc cref="ShardIncarnation.IsInTransition"/>
+    /// <inheritdoc cref="LoadedShard.IsInTransition"/>
     public bool IsInTransition => _current.IsInTransition;
 
     /// <summary>A summary of the list of ledgers, such as their count. Only meaningful on the shard of the ledger directory.</summary>
@@ -53,43 +53,43 @@ public sealed partial class Shard
     /// <summary>True if a broken invariant or corrupt data has ended the shard permanently.</summary>
     internal bool IsStopped => _current.Life.IsStopped;
 
-    /// <inheritdoc cref="ShardIncarnation.Role"/>
+    /// <inheritdoc cref="LoadedShard.Role"/>
     internal IShardRole Role => _current.Role;
 
-    /// <inheritdoc cref="ShardIncarnation.Chain"/>
+    /// <inheritdoc cref="LoadedShard.Chain"/>
     internal ShardChain Chain => _current.Chain;
 
-    /// <inheritdoc cref="ShardIncarnation.Memory"/>
+    /// <inheritdoc cref="LoadedShard.Memory"/>
     internal StateMemory? Memory => _current.Memory;
 
-    /// <inheritdoc cref="ShardIncarnation.Waiting"/>
+    /// <inheritdoc cref="LoadedShard.Waiting"/>
     internal int Waiting => _current.Waiting;
 
-    /// <inheritdoc cref="ShardIncarnation.AcceptorRequests"/>
+    /// <inheritdoc cref="LoadedShard.AcceptorRequests"/>
     internal WorkCount AcceptorRequests => _current.AcceptorRequests;
 
-    /// <inheritdoc cref="ShardIncarnation.Verified"/>
+    /// <inheritdoc cref="LoadedShard.Verified"/>
     internal VerifiedVotes Verified => _current.Verified;
 
-    /// <inheritdoc cref="ShardIncarnation.Unwitnessed"/>
+    /// <inheritdoc cref="LoadedShard.Unwitnessed"/>
     internal TimeSpan Unwitnessed => _current.Unwitnessed;
 
-    /// <inheritdoc cref="ShardIncarnation.IsRecovered"/>
+    /// <inheritdoc cref="LoadedShard.IsRecovered"/>
     internal bool IsRecovered => _current.IsRecovered;
 
-    /// <inheritdoc cref="ShardIncarnation.AwaitsRepair"/>
+    /// <inheritdoc cref="LoadedShard.AwaitsRepair"/>
     internal bool AwaitsRepair => _current.AwaitsRepair;
 
-    /// <inheritdoc cref="ShardIncarnation.AlarmAtTip"/>
+    /// <inheritdoc cref="LoadedShard.AlarmAtTip"/>
     internal Alarm? AlarmAtTip => _current.AlarmAtTip;
 
-    /// <inheritdoc cref="ShardIncarnation.HasEnded"/>
+    /// <inheritdoc cref="LoadedShard.HasEnded"/>
     internal bool HasEnded => _current.HasEnded;
 
-    /// <inheritdoc cref="ShardIncarnation.IsDeposed"/>
+    /// <inheritdoc cref="LoadedShard.IsDeposed"/>
     internal bool IsDeposed => _current.IsDeposed;
 
-    /// <inheritdoc cref="ShardIncarnation.IsAtRest"/>
+    /// <inheritdoc cref="LoadedShard.IsAtRest"/>
     internal bool IsAtRest => _current.IsAtRest;
 
     /// <summary>
@@ -110,7 +110,7 @@ public sealed partial class Shard
     /// </summary>
     public LedgerInfo? FindListed(LedgerName name) => Read(state => LedgerInfo.FindIn(state, name));
 
-    /// <inheritdoc cref="ShardIncarnation.ReadTime"/>
+    /// <inheritdoc cref="LoadedShard.ReadTime"/>
     public LeaderTime? ReadTime() => _current.ReadTime();
 
     /// <summary>
@@ -128,7 +128,7 @@ public sealed partial class Shard
     /// <inheritdoc cref="ShardChain.Observe"/>
     internal T Read<T>(Func<ShardState, T> read) => _current.Chain.Observe(read);
 
-    /// <inheritdoc cref="ShardIncarnation.TimeSince"/>
+    /// <inheritdoc cref="LoadedShard.TimeSince"/>
     internal TimeSpan TimeSince(Timestamp then) => _current.TimeSince(then);
 
     private string? DescribeOutage()

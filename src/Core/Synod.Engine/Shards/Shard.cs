@@ -4,9 +4,9 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// One shard in one process: the long-lived object that a server or silo holds. The state and the work are in a
-/// <see cref="ShardIncarnation"/>. If the incarnation runs out of memory, the shard discards it, with its state and its open index, and
-/// loads a new one (docs/internals/out-of-memory.md).
+/// One shard in one process: the long-lived object that a server or silo holds. The state and the work are in a <see cref="LoadedShard"/>.
+/// If that runs out of memory, the shard discards it, with its state and its open index, and loads a new one
+/// (docs/internals/out-of-memory.md).
 /// </summary>
 public sealed partial class Shard : IShard
 {
@@ -16,10 +16,10 @@ public sealed partial class Shard : IShard
     private readonly ILogger _log;
     private readonly ShardLineage _lineage;
 
-    // Guards writes to the two fields below. A graceful shutdown (drain) may begin while the shard's incarnation, its loaded state, is
-    // being replaced. The lock ensures that the new incarnation is drained too. Reading _current needs no lock.
+    // Guards writes to the two fields below. A graceful shutdown (drain) may begin while the loaded shard is being replaced. The lock
+    // ensures that the new loaded shard is drained too. Reading _current needs no lock.
     private readonly Lock _lock = new();
-    private volatile ShardIncarnation _current;
+    private volatile LoadedShard _current;
     private bool _isDraining;
 
     /// <summary>Creates a shard, which does nothing until <see cref="RunLoopAsync"/> is called.</summary>
@@ -37,7 +37,7 @@ public sealed partial class Shard : IShard
         _options = options;
         _log = log;
         _lineage = new ShardLineage(ports);
-        _current = new ShardIncarnation(key, identity, ports, options, log, _lineage, standby, sleep: null);
+        _current = new LoadedShard(key, identity, ports, options, log, _lineage, standby, sleep: null);
     }
 
     /// <summary>The exception with which a read replica refuses writes and strong reads.</summary>
@@ -81,8 +81,8 @@ public sealed partial class Shard : IShard
             }
             catch (Exception e) when (MemoryShortage.HasCaused(e))
             {
-                // Closing and replacing the incarnation (the shard's loaded state) can run out of memory too. Each step is safe to repeat,
-                // so try again. Recording the failure ends the incarnation's loop if that is still running.
+                // Closing and replacing the loaded shard can run out of memory too. Each step is safe to repeat, so try again. Recording
+                // the failure ends the loaded shard's loop if that is still running.
                 _current.Chain.Shortage.Note(e);
             }
         }
@@ -109,13 +109,10 @@ public sealed partial class Shard : IShard
         await _current.CloseAsync();
     }
 
-    /// <summary>
-    /// Replaces the incarnation (the shard's loaded state) after it has run out of memory and was closed. The new one has loaded nothing
-    /// yet.
-    /// </summary>
+    /// <summary>Replaces the loaded shard after it has run out of memory and was closed. The new one has loaded nothing yet.</summary>
     internal void Replace()
     {
-        var next = new ShardIncarnation(Key, _identity, _ports, _options, _log, _lineage, standby: null, _current.Sleep);
+        var next = new LoadedShard(Key, _identity, _ports, _options, _log, _lineage, standby: null, _current.Sleep);
         next.Chain.Replace(_current.Chain, () =>
         {
             lock (_lock)
@@ -133,7 +130,7 @@ public sealed partial class Shard : IShard
     internal static ValueTask<IReadOnlyList<CommandResult>> AnswerAll(IReadOnlyList<Command> commands, CommandResult result) =>
         new([.. commands.Select(_ => result)]);
 
-    /// <returns>True if a new incarnation is in place; false if the shard was drained, cancelled or stopped first.</returns>
+    /// <returns>True if a new loaded shard is in place; false if the shard was drained, cancelled or stopped first.</returns>
     private async ValueTask<bool> TryReplaceAsync(CancellationToken cancellationToken)
     {
         var life = _current.Life;
@@ -146,7 +143,7 @@ public sealed partial class Shard : IShard
             }
             catch (Exception e) when (ShardLife.IsTransient(e))
             {
-                // Creating an incarnation can fail temporarily, because a consortium member reads its files in the constructor.
+                // Creating a loaded shard can fail temporarily, because a consortium member reads its files in the constructor.
                 life.CountFailure();
                 await life.BackOffAsync(cancellationToken);
             }

@@ -10,7 +10,7 @@ namespace Synod.Engine.Shards;
 /// </summary>
 [SuppressMessage(
     "Reliability", "CA1001", Justification = "A SemaphoreSlim holds nothing to dispose of unless its wait handle is used.")]
-internal sealed class ShardEraser(ShardIncarnation shard, ShardParts parts)
+internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
 {
     private readonly ShardPorts _ports = parts.Ports;
     private readonly ShardAcceptors _acceptors = parts.Acceptors;

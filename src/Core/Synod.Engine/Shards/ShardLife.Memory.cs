@@ -4,8 +4,8 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <content>
-/// Handles a shard's running out of memory. It ends the current incarnation (one loading of the shard's state), and makes the next one wait
-/// until there is enough memory to load.
+/// Handles a shard's running out of memory. It ends the current loaded shard, and makes the next one wait until there is enough memory to
+/// load.
 /// </content>
 internal sealed partial class ShardLife
 {
@@ -21,7 +21,7 @@ internal sealed partial class ShardLife
     /// <inheritdoc cref="Shard.IsOutOfMemory"/>
     public bool IsOutOfMemory => (_isReopening || chain.IsOutOfMemory) && !_hasFinalEnd;
 
-    /// <summary>True if the shard has run out of memory, and is to load its state again in a new incarnation.</summary>
+    /// <summary>True if the shard has run out of memory, and is to load its state again.</summary>
     public bool NeedsSuccessor => chain.IsOutOfMemory && !_hasFinalEnd;
 
     /// <summary>

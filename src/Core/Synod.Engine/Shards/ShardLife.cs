@@ -4,7 +4,7 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// The life cycle of a <see cref="ShardIncarnation"/>, in any role: it starts, serves requests, may be suspended by a failure and resume,
+/// The life cycle of a <see cref="LoadedShard"/>, in any role: it starts, serves requests, may be suspended by a failure and resume,
 /// and finally ends. The shard's loop reports these transitions, and any thread may ask whether the shard is available.
 /// </summary>
 internal sealed partial class ShardLife(

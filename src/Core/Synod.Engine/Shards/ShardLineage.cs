@@ -5,8 +5,8 @@ using Synod.Engine.Votes;
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// The state of a <see cref="Shard"/> that survives when its <see cref="ShardIncarnation"/> runs out of memory and is replaced. Only the
-/// loop of the current incarnation changes it.
+/// The state of a <see cref="Shard"/> that survives when its <see cref="LoadedShard"/> runs out of memory and is replaced. Only the loop of
+/// the current loaded shard changes it.
 /// </summary>
 internal sealed class ShardLineage(ShardPorts ports)
 {
@@ -23,13 +23,13 @@ internal sealed class ShardLineage(ShardPorts ports)
     /// <inheritdoc cref="Shard.Started"/>
     public Task Started => _started.StayOnScheduler();
 
-    /// <summary>True once any incarnation of the shard has been available for requests.</summary>
+    /// <summary>True once the shard has ever been available for requests.</summary>
     public bool HasAnswered { get; private set; }
 
     /// <summary>The exception that callers get while the shard reloads after running out of memory; null if it never has.</summary>
     public UnavailableException? Refusal { get; set; }
 
-    /// <summary>When the next incarnation may load.</summary>
+    /// <summary>When the shard may load again.</summary>
     public ReopeningSchedule Reopening => _reopening ??= new ReopeningSchedule(ports.Memory, ports.Time, ports.Entropy);
 
     /// <summary>
@@ -38,8 +38,8 @@ internal sealed class ShardLineage(ShardPorts ports)
     public EarlierLeadership? Leadership => _ledHeight is { } height ? new EarlierLeadership(_firstProposer!.Value, height) : null;
 
     /// <summary>
-    /// Returns a new Paxos proposer id for an incarnation (one loading of the shard's state). The ids of one shard are consecutive, so that
-    /// a leader that has reloaded can tell its own earlier ballots from those of another process.
+    /// Returns a new Paxos proposer id for a loaded shard. The ids of one shard are consecutive, so that a leader that has reloaded can
+    /// tell its own earlier ballots from those of another process.
     /// </summary>
     public ProposerId NextProposer()
     {
@@ -52,7 +52,7 @@ internal sealed class ShardLineage(ShardPorts ports)
         return _firstProposer.Value;
     }
 
-    /// <summary>Records that an incarnation has become available for requests.</summary>
+    /// <summary>Records that a loaded shard has become available for requests.</summary>
     public void NoteAnswering()
     {
         HasAnswered = true;
@@ -90,8 +90,8 @@ internal sealed class ShardLineage(ShardPorts ports)
 
 /// <summary>
 /// Identifies the ballots and blocks that a shard made before it ran out of memory, so that after reloading it does not mistake them for
-/// those of another leader. Each loading of the shard's state is called an incarnation.
+/// those of another leader.
 /// </summary>
-/// <param name="FirstProposer">The proposer id of the first incarnation. The later ones have the ids that follow it.</param>
-/// <param name="Height">The height of the newest block that an earlier incarnation had as the leader.</param>
+/// <param name="FirstProposer">The proposer id of the first loaded shard. The later ones have the ids that follow it.</param>
+/// <param name="Height">The height of the newest block that an earlier loaded shard had as the leader.</param>
 internal sealed record EarlierLeadership(ProposerId FirstProposer, ulong Height);

@@ -27,21 +27,21 @@ internal static class NextRequests
 [WireName("echo")]
 internal sealed record Echo([Field(1)] string Text) : ShardOperation<string>
 {
-    internal override ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) => new(Text);
+    internal override ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) => new(Text);
 }
 
 /// <summary>The next release has also renamed the record, and put the new parameter before the old one.</summary>
 [WireName("echo")]
 internal sealed record NextEcho([Field(2)] int Times = 1, [Field(1)] string? Text = null) : ShardOperation<string>
 {
-    internal override ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         new(string.Concat(Enumerable.Repeat(Text, Times)));
 }
 
 [WireName("read-shard-name")]
 internal sealed record ReadShardName : ShardOperation<string>
 {
-    internal override ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         new(shard.Key.ToString());
 }
 

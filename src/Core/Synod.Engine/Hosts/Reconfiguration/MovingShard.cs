@@ -34,6 +34,6 @@ internal sealed record MoveShard([Field(1)] int Revision, [Field(2)] int Set) : 
 {
     public override bool IsUse => false;
 
-    internal override ValueTask<(ulong Slot, Hash256 Hash)> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<(ulong Slot, Hash256 Hash)> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.MoveAsync(Revision, Set, cancellationToken);
 }

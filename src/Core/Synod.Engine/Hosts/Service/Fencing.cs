@@ -385,7 +385,7 @@ internal sealed partial class Fencing(
 [WireName("confirm-key")]
 internal sealed record ConfirmKey : ShardOperation<string>
 {
-    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var signer = shard.Read(state => state.Signers.Newest!);

@@ -136,7 +136,7 @@ public abstract partial class LedgerService
 [WireName("find-oldest")]
 internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperation<LedgerInfo?>
 {
-    internal override async ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<LedgerInfo?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => LedgerCensus.OpenByAge(state).FirstOrDefault(ledger => ledger.Name != Without));
@@ -151,7 +151,7 @@ internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperatio
 [WireName("find-heir")]
 internal sealed record FindHeir([Field(1)] LedgerName Ledger) : ShardOperation<LedgerInfo?>
 {
-    internal override async ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<LedgerInfo?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => LedgerCensus.OpenByAge(state).Zip(LedgerCensus.OpenByAge(state).Skip(1))

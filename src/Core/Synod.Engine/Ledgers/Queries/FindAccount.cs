@@ -31,7 +31,7 @@ public sealed record FindAccount(
         return unrecorded.AddTo(view)?.WithMarkedAsPending();
     }
 
-    internal override async ValueTask<AccountView?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<AccountView?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         if (AsOf is { } then)
         {

@@ -19,7 +19,7 @@ public sealed record FindBlock([Field(1)] int Shard, [Field(2)] ulong Height)
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return (await shard.Reads.Blocks.AtAsync(Height, cancellationToken))?.Bytes;

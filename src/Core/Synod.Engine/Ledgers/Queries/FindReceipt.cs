@@ -30,7 +30,7 @@ public sealed record FindReceipt([Field(1)] TransactionId Id, [Field(2)] Receipt
         return await FindPartsAsync(ledger, cancellationToken);
     }
 
-    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         if (await shard.Reads.PlaceOfAsync(Id, cancellationToken) is not { } place)
@@ -119,7 +119,7 @@ internal sealed record FindEntryReceipt([Field(1)] ulong Position) : ShardOperat
             $"{shard.Key} has no entry {position}, which was chosen.");
     }
 
-    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return Position < shard.Read(state => state.TreeSize)
@@ -142,7 +142,7 @@ internal sealed record FindEntryReceipts([Field(1)] ulong[] Positions) : ShardOp
         return receipts.Length > 0 ? receipts : [await FindEntryReceipt.OfChosenAsync(shard, positions[0], cancellationToken)];
     }
 
-    internal override async ValueTask<string[]> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string[]> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var size = shard.Read(state => state.TreeSize);

@@ -30,7 +30,7 @@ public sealed record FindTile(
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var tile = new TileId(Level, Number);
@@ -82,7 +82,7 @@ public sealed record FindEntryBundle([Field(1)] int Shard, [Field(2)] ulong Numb
         LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var tile = new TileId(0, Number);

@@ -103,7 +103,7 @@ public sealed record ListAccounts(
         && account.Holds.Any(hold => hold.IsPending);
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
-    internal override async ValueTask<AccountList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<AccountList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (seen, size) = await shard.Reads.ListedAsync(Filter.Heights?[shard.Key.Number], cancellationToken);

@@ -39,7 +39,7 @@ public sealed record ListGrants([Field(1)] GrantFilter Filter, [Field(2)] GrantP
     }
 
     // The state is read one account at a time, so that a long list does not block the shard's writes.
-    internal override async ValueTask<GrantList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<GrantList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var first = Filter.Prefix.Length == 0 ? default : AccountId.Parse(Filter.Prefix);

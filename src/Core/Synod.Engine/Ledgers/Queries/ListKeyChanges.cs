@@ -16,7 +16,7 @@ public sealed record ListKeyChanges : ShardOperation<IReadOnlyList<string>>, ILe
         LedgerShards ledger, CancellationToken cancellationToken) =>
         [.. (await ledger.RunOnEachAsync(this, cancellationToken)).SelectMany(notes => notes)];
 
-    internal override async ValueTask<IReadOnlyList<string>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<string>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return [.. shard.Read(state => state.Signers).Notes().Select(note => note.ToString())];

@@ -19,7 +19,7 @@ public sealed record ListLogKeys : ShardOperation<string>, ILedgerQuery<string>
             ? string.Concat(await ledger.RunOnEachAsync(this, cancellationToken))
             : throw new RefusedException(new(RefusalCode.LedgerConflict, NotInConsortium));
 
-    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return string.Concat(shard.Reads.LogSigners().Select(signer => $"log {signer.Key}\n"));

@@ -19,7 +19,7 @@ public sealed record ListStatedBalances([Field(1)] AccountId Id, [Field(2)] ulon
     ValueTask<StatementPage?> ILedgerQuery<StatementPage?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 
-    internal override async ValueTask<StatementPage?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<StatementPage?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         if (await shard.Reads.FindStatementAsync(Id, null, cancellationToken) is not { } head)

@@ -37,7 +37,7 @@ public sealed record ListTransactions(
         return await TryListNearestAsync(ledger, cancellationToken) ?? Merge(await ledger.RunOnEachAsync(this, cancellationToken));
     }
 
-    internal override ValueTask<TransactionList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override ValueTask<TransactionList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // Posted amounts cost a lookup for each pending transaction, so they are used only by a filter on amounts.
         var hasAmounts = (Filter.MinAmount ?? Filter.MaxAmount ?? Filter.Sum) is not null;

@@ -16,7 +16,7 @@ public sealed record ListVerifierKeys : ShardOperation<string>, ILedgerQuery<IRe
     async ValueTask<IReadOnlyList<string>> ILedgerQuery<IReadOnlyList<string>>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) => await ledger.RunOnEachAsync(this, cancellationToken);
 
-    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var signer = shard.Read(state => state.Signers.Newest!);

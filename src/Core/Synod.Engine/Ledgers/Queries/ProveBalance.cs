@@ -136,7 +136,7 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<Bala
 [WireName("find-stated-balance")]
 internal sealed record FindStatedBalance([Field(1)] AccountId Id, [Field(2)] Timestamp Since) : ShardOperation<ulong?>
 {
-    internal override async ValueTask<ulong?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         var (account, size, signer) = shard.Read(

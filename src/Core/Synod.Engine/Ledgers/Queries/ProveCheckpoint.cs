@@ -28,7 +28,7 @@ public sealed record ProveCheckpoint([Field(1)] int Shard, [Field(2)] ulong OldS
     async ValueTask<string?> ILedgerQuery<string?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         ledger.FindShard(Shard) is { } shard ? await shard.RunAsync(this, cancellationToken) : null;
 
-    internal override async ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // Confirm leadership first: a deposed leader may have a smaller tree than the caller has seen, which would look like lost entries.
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);

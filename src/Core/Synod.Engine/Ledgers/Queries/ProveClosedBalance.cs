@@ -72,7 +72,7 @@ public sealed record ClosedBalanceProof(string Receipt, bool IsNew);
 internal sealed record FindClosedBalance([Field(1)] AccountId Id, [Field(2)] Timestamp Before, [Field(3)] bool OfPresentKey)
     : ShardOperation<ulong?>
 {
-    internal override async ValueTask<ulong?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var position = await shard.Reads.ClosedBalanceAsync(Id, Before, cancellationToken);

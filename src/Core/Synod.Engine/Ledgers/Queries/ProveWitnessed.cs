@@ -73,6 +73,6 @@ public sealed record WitnessedProof(string? File, string? Problem);
 [WireName("find-witnessed-receipt")]
 internal sealed record FindWitnessedReceipt([Field(1)] ulong Position) : ShardOperation<string?>
 {
-    internal override ValueTask<string?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<string?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.WitnessedReceiptAsync(Position, cancellationToken);
 }

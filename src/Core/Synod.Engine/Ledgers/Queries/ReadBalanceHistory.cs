@@ -40,7 +40,7 @@ public sealed record ReadBalanceHistory(
         ? null
         : await ledger.ShardOf(Id).RunAsync(this, cancellationToken);
 
-    internal override async ValueTask<BalanceHistory?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<BalanceHistory?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         if (await shard.Reads.FindStatementAsync(Id, Height, cancellationToken) is not { } head)

@@ -42,7 +42,7 @@ public sealed record ReadBlocks([Field(1)] int Shard, [Field(2)] ulong From, [Fi
         }
     }
 
-    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReadOnlyMemory<byte>?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var (height, size) = shard.Read(state => (state.Height, state.TreeSize));

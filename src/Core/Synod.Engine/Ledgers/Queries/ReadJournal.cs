@@ -33,6 +33,6 @@ public sealed record ReadJournal(
         return JournalPage.Merge(await ledger.RunOnEachAsync(this with { Heights = Heights?.ToArray() }, cancellationToken), Limit);
     }
 
-    internal override ValueTask<JournalPage> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<JournalPage> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.ReadJournalAsync(Dates, After, Limit, Heights?[shard.Key.Number], cancellationToken);
 }

@@ -14,7 +14,7 @@ public sealed record ReadKeyHistory : ShardOperation<string>, ILedgerQuery<strin
     async ValueTask<string> ILedgerQuery<string>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken) =>
         string.Concat(await ledger.RunOnEachAsync(this, cancellationToken));
 
-    internal override async ValueTask<string> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<string> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return shard.Read(state => state.Signers.ToTrustedKeys());

@@ -19,7 +19,7 @@ public sealed record ReadMetadataVersions([Field(1)] TransactionId Id)
     }
 
     internal override async ValueTask<IReadOnlyList<MetadataVersion>?> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         if (await shard.Reads.PlaceOfAsync(Id, cancellationToken) is not { } place)

@@ -39,7 +39,7 @@ public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)
         return new PastAccounts(await ReadAsync(ledger, known, cancellationToken), known);
     }
 
-    internal override async ValueTask<IReadOnlyList<AccountView?>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<AccountView?>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var cut = Past.Known[shard.Key.Number];

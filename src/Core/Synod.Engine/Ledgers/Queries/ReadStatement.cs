@@ -43,7 +43,7 @@ public sealed record ReadStatement(
             : page with { Lines = await WithReferencesAsync(page.Lines, ledger, cancellationToken) };
     }
 
-    internal override async ValueTask<StatementPage?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<StatementPage?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(Consistency, cancellationToken);
         return await shard.Reads.FindStatementAsync(Id, Height, cancellationToken) is not { } head ? null
@@ -84,7 +84,7 @@ internal sealed record FindReferences([Field(1)] IReadOnlyList<TransactionId> Id
 {
     public override bool ReadsHistory => true;
 
-    internal override async ValueTask<IReadOnlyList<Reference>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<Reference>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var references = new List<Reference>(Ids.Count);

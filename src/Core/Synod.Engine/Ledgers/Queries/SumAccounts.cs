@@ -91,7 +91,7 @@ public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string?
             && id.Value.StartsWith(Filter.Prefix, StringComparison.Ordinal) && pattern?.Fits(id.AsSpan()) != false;
     }
 
-    internal override ValueTask<ShardSums> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<ShardSums> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.Sums.SumAccountsAsync(Filter.Matching(Match), cancellationToken);
 
     /// <returns>The decided legs that the shard has not posted, because it cannot write.</returns>
@@ -196,7 +196,7 @@ public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string?
 [WireName("measure-shard")]
 internal sealed record MeasureShard([Field(1)] TimeSpan Pause) : ShardOperation<ShardSize>
 {
-    internal override ValueTask<ShardSize> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<ShardSize> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.Sums.MeasureAsync(Pause, cancellationToken);
 }
 
@@ -214,6 +214,6 @@ internal sealed record SumIfUnchanged([Field(1)] SumFilter Filter, [Field(2)] Sh
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    internal override ValueTask<ShardSums?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<ShardSums?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }

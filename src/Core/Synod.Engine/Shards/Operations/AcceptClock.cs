@@ -11,7 +11,7 @@ public sealed record AcceptClock : ShardOperation<TimeSpan>
     /// <summary>The one instance that callers need, since the operation has no arguments.</summary>
     public static AcceptClock Instance { get; } = new();
 
-    internal override ValueTask<TimeSpan> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override ValueTask<TimeSpan> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnavailable();
         var before = shard.Role.ReadClock();

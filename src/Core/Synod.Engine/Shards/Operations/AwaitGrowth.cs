@@ -12,6 +12,6 @@ internal sealed record AwaitGrowth([Field(1)] ulong Size, [Field(2)] TimeSpan Wa
     /// <summary>Limits a wait to the maximum that one query to a shard may take.</summary>
     public static TimeSpan Shorten(TimeSpan wait) => wait < MaxWait ? wait : MaxWait;
 
-    internal override ValueTask<bool> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<bool> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.GrowthAsync(Size, Wait, cancellationToken);
 }

@@ -13,7 +13,7 @@ public sealed record ConfirmLeadership : ShardOperation<ulong>
     /// <inheritdoc/>
     public override bool ConfirmsHeight => true;
 
-    internal override async ValueTask<ulong> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);
         return shard.Chain.Observe(state => state.Height);

@@ -4,7 +4,7 @@ namespace Synod.Engine.Shards;
 [WireName("count-scheduled")]
 internal sealed record CountScheduled : ShardOperation<int>
 {
-    internal override async ValueTask<int> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<int> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => state.PendingIds.Count(id => state.TryGetPending(id, out var open) && open.PostsWhenDue));

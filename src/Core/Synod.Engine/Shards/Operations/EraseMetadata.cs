@@ -10,7 +10,7 @@ public sealed record EraseMetadata([Field(1)] MetadataOwner Owner) : ShardOperat
     /// <inheritdoc/>
     public override bool ObeysFence => true;
 
-    internal override async ValueTask<MetadataErasure?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<MetadataErasure?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Role.RequireOwn(Owner);
         await shard.ConfirmByRoleAsync(default, cancellationToken);

@@ -7,6 +7,6 @@ namespace Synod.Engine.Shards;
 [WireName("find-assets")]
 public sealed record FindAssets([Field(1)] IReadOnlyList<AccountId> Accounts) : ShardOperation<IReadOnlyList<Asset?>>
 {
-    internal override ValueTask<IReadOnlyList<Asset?>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<IReadOnlyList<Asset?>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync<IReadOnlyList<Asset?>>(state => Accounts.Select(state.AssetOf).ToArray());
 }

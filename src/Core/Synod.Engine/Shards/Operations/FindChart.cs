@@ -4,7 +4,7 @@ namespace Synod.Engine.Shards;
 [WireName("find-chart")]
 internal sealed record FindChart : ShardOperation<Chart>
 {
-    internal override async ValueTask<Chart> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<Chart> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => state.Chart);
@@ -16,7 +16,7 @@ internal sealed record FindChart : ShardOperation<Chart>
 internal sealed record FindRecordedChart : ShardOperation<(Chart Chart, ChartDeclaration? Declaration)>
 {
     internal override async ValueTask<(Chart Chart, ChartDeclaration? Declaration)> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(

@@ -12,7 +12,7 @@ internal sealed record FindCopyStart : ShardOperation<ulong>
     /// <inheritdoc/>
     public override bool IsUse => false;
 
-    internal override async ValueTask<ulong> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var signers = shard.Read(state => state.Signers);

@@ -25,7 +25,7 @@ internal sealed record FindCutLegs([Field(1)] ulong[] Sizes, [Field(2)] ulong? F
     /// <inheritdoc/>
     public override bool IsLong => true;
 
-    internal override async ValueTask<PostedLeg[]> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<PostedLeg[]> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var size = Sizes[shard.Key.Number];

@@ -8,7 +8,7 @@ namespace Synod.Engine.Shards;
 [WireName("find-debit-normal")]
 internal sealed record FindDebitNormal([Field(1)] IReadOnlyList<AccountId> Ids) : ShardOperation<IReadOnlyList<AccountId>>
 {
-    internal override async ValueTask<IReadOnlyList<AccountId>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<AccountId>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // An account's normal side never changes, so only an account that is not found locally needs a strong read.
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);

@@ -13,7 +13,7 @@ public sealed record FindDecisions([Field(1)] int Participant, [Field(2)] IReadO
     internal override bool ReportsStoreFailure => true;
 
     internal override async ValueTask<IReadOnlyList<HoldDecision>> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         var ids = Holds.Select(hold => hold.Id).ToHashSet();
         await shard.ExpireDueAsync(reservation => ids.Contains(reservation.Id), cancellationToken);

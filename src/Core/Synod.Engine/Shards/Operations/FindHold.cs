@@ -4,6 +4,6 @@ namespace Synod.Engine.Shards;
 [WireName("find-hold")]
 public sealed record FindHold([Field(1)] TransactionId Id) : ShardOperation<Hold?>
 {
-    internal override ValueTask<Hold?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<Hold?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync(state => state.TryGetHold(Id, out var hold) ? hold : null);
 }

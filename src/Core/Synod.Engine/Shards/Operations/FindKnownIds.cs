@@ -12,7 +12,7 @@ public sealed record FindKnownIds([Field(1)] IReadOnlyList<TransactionId> Ids, [
     public override bool IsSmall => Ids.Count <= CallBatcher.Few;
 
     internal override async ValueTask<IReadOnlyList<TransactionId>> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.CatchUpToAsync(Height, cancellationToken);
 

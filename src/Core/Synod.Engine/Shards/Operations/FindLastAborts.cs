@@ -7,7 +7,7 @@ namespace Synod.Engine.Shards;
 [WireName("find-last-aborts")]
 public sealed record FindLastAborts([Field(1)] IReadOnlyList<TransactionId> Ids) : ShardOperation<IReadOnlyList<int>>
 {
-    internal override async ValueTask<IReadOnlyList<int>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<int>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnavailable();
         return await shard.Reads.LastAbortsAsync(Ids, cancellationToken);

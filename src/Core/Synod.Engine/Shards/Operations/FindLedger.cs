@@ -6,6 +6,6 @@ namespace Synod.Engine.Shards;
 [WireName("find-ledger")]
 public sealed record FindLedger([Field(1)] LedgerName Name) : ShardOperation<LedgerInfo?>
 {
-    internal override ValueTask<LedgerInfo?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<LedgerInfo?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync(state => LedgerInfo.FindIn(state, Name));
 }

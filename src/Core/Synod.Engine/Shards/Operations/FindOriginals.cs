@@ -10,7 +10,7 @@ internal sealed record FindOriginals([Field(1)] IReadOnlyList<TransactionId> Ids
     /// <summary>The maximum number of ids. It bounds the size of the response.</summary>
     public const int MaxIds = 64;
 
-    internal override async ValueTask<TransactionList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<TransactionList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var (seen, size) = shard.Read(state => (shard.Reads.SeenIn(state), state.TreeSize));

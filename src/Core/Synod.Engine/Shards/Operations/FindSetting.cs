@@ -5,7 +5,7 @@ namespace Synod.Engine.Shards;
 [WireName("find-setting")]
 internal sealed record FindSetting([Field(1)] string Name) : ShardOperation<Setting?>
 {
-    internal override async ValueTask<Setting?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<Setting?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
 

@@ -5,7 +5,7 @@ namespace Synod.Engine.Shards;
 public sealed record FindShardTransaction([Field(1)] TransactionId Id, [Field(2)] ReadConsistency Consistency)
     : ShardOperation<TransactionView?>
 {
-    internal override async ValueTask<TransactionView?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<TransactionView?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         var reads = shard.Reads;
         await reads.ReadyAsync(Consistency, cancellationToken);

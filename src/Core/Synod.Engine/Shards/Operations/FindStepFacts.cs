@@ -11,7 +11,7 @@ internal sealed record FindStepFacts([Field(1)] TransactionBatch Transfers, [Fie
 {
     public override bool IsSmall => Transfers.Count <= CallBatcher.Few;
 
-    internal override async ValueTask<StepFacts> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<StepFacts> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // A read-only shard refuses now, before other shards set money aside for a decision that this shard could not write.
         shard.Life.ThrowIfUnavailable();

@@ -11,7 +11,7 @@ internal sealed record ListLegs(
     [Field(4)] ReadConsistency Consistency = ReadConsistency.Local)
     : ShardOperation<OpenLegs>
 {
-    internal override async ValueTask<OpenLegs> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<OpenLegs> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(Consistency, cancellationToken);
         return shard.Read(state => state.Legs.List(Accounts, Before, Limit));
@@ -23,7 +23,7 @@ internal sealed record ListLegs(
 [WireName("list-account-legs")]
 internal sealed record ListAccountLegs([Field(1)] IReadOnlyList<AccountId> Ids) : ShardOperation<AccountList>
 {
-    internal override async ValueTask<AccountList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<AccountList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return new AccountList(shard.Read(state => Ids.Select(id => Find(state, id)).OfType<ListedAccount>().ToArray()), Next: null);
@@ -47,7 +47,7 @@ internal sealed record ListAccountLegs([Field(1)] IReadOnlyList<AccountId> Ids) 
 [WireName("find-legs")]
 internal sealed record FindLegs([Field(1)] int Home, [Field(2)] IReadOnlyList<TransactionId> Ids) : ShardOperation<OpenLegs>
 {
-    internal override async ValueTask<OpenLegs> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<OpenLegs> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         return shard.Read(state => state.Legs.Find(Home, Ids));
@@ -60,7 +60,7 @@ internal sealed record FindLegs([Field(1)] int Home, [Field(2)] IReadOnlyList<Tr
 [WireName("mark-legs")]
 internal sealed record MarkLegs([Field(1)] IReadOnlyList<Hold> Holds, [Field(2)] ulong AsOf) : ShardOperation<bool>
 {
-    internal override async ValueTask<bool> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<bool> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         shard.Reads.ChangeMarks(legs =>
@@ -80,7 +80,7 @@ internal sealed record MarkLegs([Field(1)] IReadOnlyList<Hold> Holds, [Field(2)]
 [WireName("unmark-legs")]
 internal sealed record UnmarkLegs([Field(1)] HomeCursor From, [Field(2)] ReservationChanges? Changes) : ShardOperation<bool>
 {
-    internal override async ValueTask<bool> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<bool> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         shard.Reads.ChangeMarks(legs =>

@@ -9,6 +9,6 @@ public sealed record ListAllLedgers : ShardOperation<IReadOnlyList<LedgerInfo>>
     /// <summary>The one instance that callers need, since the operation has no arguments.</summary>
     public static ListAllLedgers Instance { get; } = new();
 
-    internal override ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync(LedgerInfo.ListedIn);
 }

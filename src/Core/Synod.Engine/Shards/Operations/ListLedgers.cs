@@ -29,7 +29,7 @@ public sealed record ListLedgers(
     /// <summary>Asks for one ledger, in any state.</summary>
     public static ListLedgers Named(LedgerName name) => new(1, States: AllStates, Among: [name]);
 
-    internal override async ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var found = new List<LedgerInfo>();

@@ -19,7 +19,7 @@ internal sealed record ListNearestTransactions([Field(1)] TransactionFilter Filt
 
     public override bool ReadsHistory => true;
 
-    internal override ValueTask<TransactionList> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken) =>
+    internal override ValueTask<TransactionList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         new TransactionLists(shard.Reads) { MaxEntries = (EntriesPerTransaction * Limit) + SpareEntries }
             .ListAsync(Filter, After, Limit, cancellationToken);
 }

@@ -15,7 +15,7 @@ internal sealed record ListReservationChanges(
     /// <summary>The changes after which a page ends with its block, and the most expiries in one call.</summary>
     public const int PerPage = 1_000;
 
-    internal override async ValueTask<ReservationChanges?> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ReservationChanges?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         var layout = shard.Read(state => state.Layout);
         var accounts = Accounts?.ToHashSet();

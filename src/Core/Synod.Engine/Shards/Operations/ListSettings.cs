@@ -10,7 +10,7 @@ public sealed record ListSettings : ShardOperation<IReadOnlyList<Setting>>
     /// <summary>The one instance that callers need, since the operation has no arguments.</summary>
     public static ListSettings Instance { get; } = new();
 
-    internal override ValueTask<IReadOnlyList<Setting>> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override ValueTask<IReadOnlyList<Setting>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnavailable();
         return new(shard.Read(state => state.Settings).Values.ToArray());

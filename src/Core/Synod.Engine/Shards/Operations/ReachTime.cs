@@ -10,7 +10,7 @@ public sealed record ReachTime([Field(1)] Timestamp Time) : ShardOperation<ulong
     /// <inheritdoc/>
     public override bool ConfirmsHeight => true;
 
-    internal override async ValueTask<ulong> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ulong> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReachAsync(new AsOf(null, Time), cancellationToken);
         return shard.Chain.Observe(state => state.Height);

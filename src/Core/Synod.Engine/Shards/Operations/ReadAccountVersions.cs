@@ -7,7 +7,7 @@ namespace Synod.Engine.Shards;
 public sealed record ReadAccountVersions([Field(1)] IReadOnlyList<AccountId> Accounts) : ShardOperation<IReadOnlyList<AccountVersion>>
 {
     internal override async ValueTask<IReadOnlyList<AccountVersion>> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         var reads = shard.Reads;
         await reads.ReadyAsync(ReadConsistency.Strong, cancellationToken);

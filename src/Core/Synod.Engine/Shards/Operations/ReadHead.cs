@@ -7,7 +7,7 @@ public sealed record ReadHead : ShardOperation<ShardHead>
     /// <summary>The one instance that callers need, since the operation has no arguments.</summary>
     public static ReadHead Instance { get; } = new();
 
-    internal override ValueTask<ShardHead> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override ValueTask<ShardHead> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnreadable();
         var clock = shard.Role.ReadClock();

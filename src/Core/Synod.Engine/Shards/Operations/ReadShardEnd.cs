@@ -7,7 +7,7 @@ namespace Synod.Engine.Shards;
 internal sealed record ReadShardEnd : ShardOperation<(string Origin, byte[] Header)>
 {
     internal override async ValueTask<(string Origin, byte[] Header)> ExecuteAsync(
-        ShardIncarnation shard, CancellationToken cancellationToken)
+        LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Strong, cancellationToken);
         return shard.Read(state => state.Stage.HasEnded

@@ -25,7 +25,7 @@ internal sealed record ReadShardEvents(
 
     public override bool ReadsHistory => true;
 
-    internal override async ValueTask<ShardEvents> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<ShardEvents> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var isBeyond = await shard.Reads.IsBeyondAsync(state => From > state.TreeSize, cancellationToken);

@@ -52,5 +52,5 @@ public abstract record ShardOperation
 public abstract record ShardOperation<T> : ShardOperation
 {
     /// <summary>Executes the operation in the process that hosts the shard, concurrently with the shard's loop.</summary>
-    internal abstract ValueTask<T> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken);
+    internal abstract ValueTask<T> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken);
 }

@@ -11,7 +11,7 @@ internal sealed record VisitShard([Field(1)] string SignerKey = "") : ShardOpera
     /// <inheritdoc/>
     public override bool IsUse => false;
 
-    internal override async ValueTask<bool> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<bool> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // A strong read wakes the shard's loop, which then checks for a new signing key.
         await shard.ReadyAsync(IsSigned() ? ReadConsistency.Local : ReadConsistency.Strong, cancellationToken);

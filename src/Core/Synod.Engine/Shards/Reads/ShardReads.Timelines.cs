@@ -87,7 +87,7 @@ internal sealed partial class ShardReads
 [WireName("list-data-losses")]
 internal sealed record ListDataLosses : ShardOperation<Setback[]>
 {
-    internal override async ValueTask<Setback[]> ExecuteAsync(ShardIncarnation shard, CancellationToken cancellationToken)
+    internal override async ValueTask<Setback[]> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);
         var setbacks = new List<Setback>();

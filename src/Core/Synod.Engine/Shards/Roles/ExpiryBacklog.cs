@@ -6,7 +6,7 @@ namespace Synod.Engine.Shards;
 /// Raises a health warning when a leader falls behind with its timed work, such as expiring grants and pending transactions. Only the
 /// shard's loop uses it.
 /// </summary>
-internal sealed class ExpiryBacklog(ShardIncarnation shard)
+internal sealed class ExpiryBacklog(LoadedShard shard)
 {
     // The warning is raised only if timed work is overdue by this much, and has stayed that overdue for this long. That ignores the short
     // backlog of a few blocks after a start, or after a refund to a grant (a credit with an expiry) that has already expired.

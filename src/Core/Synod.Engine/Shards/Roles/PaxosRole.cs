@@ -13,7 +13,7 @@ namespace Synod.Engine.Shards;
 /// Safety depends only on the acceptors. If two leaders run for the same shard, in one process or two, they slow each other down but cannot
 /// corrupt the chain.
 /// </remarks>
-internal sealed partial class PaxosRole(ShardIncarnation shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
+internal sealed partial class PaxosRole(LoadedShard shard, ShardParts parts, ShardProposer proposer, ShardPauses pauses) : IShardRole
 {
     // The loop reads the clock at least this often, to notice a wrong clock, and to find pending transactions and credits that have
     // expired.

@@ -7,7 +7,7 @@ namespace Synod.Engine.Shards;
 /// The role of a shard on a read replica (docs/operate/followers.md). It runs no loop: the replication code stores the source's blocks and
 /// applies them to the chain. The shard serves reads from that state, however stale it is, and refuses all commands.
 /// </summary>
-internal sealed class ReplicaRole(ShardIncarnation shard, ShardParts parts) : IShardRole
+internal sealed class ReplicaRole(LoadedShard shard, ShardParts parts) : IShardRole
 {
     /// <summary>Returns the role of a shard that is known to belong to a read replica.</summary>
     public static ReplicaRole Of(Shard shard) => (ReplicaRole)shard.Role;

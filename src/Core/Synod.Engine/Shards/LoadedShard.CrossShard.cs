@@ -3,14 +3,14 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <content>Lookups and expiries for cross-shard transactions (docs/internals/cross-shard.md).</content>
-internal sealed partial class ShardIncarnation
+internal sealed partial class LoadedShard
 {
     /// <summary>
     /// Finds which shard has each of these transactions. Each shard is searched at least up to its block height in
     /// <paramref name="heights"/>. The shards share one index, so a single index query covers them all.
     /// </summary>
     internal static async ValueTask<Dictionary<TransactionId, int>> FindHoldersAsync(
-        IReadOnlyList<ShardIncarnation> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights,
+        IReadOnlyList<LoadedShard> shards, IReadOnlyList<TransactionId> ids, IReadOnlyList<ulong> heights,
         CancellationToken cancellationToken)
     {
         // For many ids, waiting until the blocks are in the index is cheaper than searching each block.

@@ -9,9 +9,9 @@ namespace Synod.Engine.Shards;
 /// <summary>
 /// Everything that a <see cref="Shard"/> has in memory, from one loading of its state until it ends or runs out of memory: its chain, the
 /// mailbox in which callers queue work, and the code for reads. Its <see cref="IShardRole"/> adds blocks to the chain. A call stays with
-/// the incarnation that it began on, so it never mixes the states of two incarnations.
+/// the instance that it began on, so it never mixes the states of two loadings.
 /// </summary>
-internal sealed partial class ShardIncarnation : IShard, ILeadership
+internal sealed partial class LoadedShard : IShard, ILeadership
 {
     private readonly ShardIdentity _identity;
     private readonly ShardPorts _ports;
@@ -31,12 +31,12 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     private Task? _loop;
     private bool _hasEndedRole;
 
-    /// <summary>Creates an incarnation, which does nothing until <see cref="RunLoopAsync"/> is called.</summary>
+    /// <summary>Creates a loaded shard, which does nothing until <see cref="RunLoopAsync"/> is called.</summary>
     /// <param name="standby">A stopped standby, whose chain it continues; null for none.</param>
     /// <param name="sleep">
-    /// The previous incarnation's <see cref="ShardSleep"/>, which this one keeps using; null for the first incarnation.
+    /// The previous loaded shard's <see cref="ShardSleep"/>, which this one keeps using; null for the first loaded shard.
     /// </param>
-    public ShardIncarnation(
+    public LoadedShard(
         ShardKey key, ShardIdentity identity, ShardPorts ports, ShardOptions options, ILogger log, ShardLineage lineage,
         ShardStandby? standby, ShardSleep? sleep)
     {
@@ -92,7 +92,7 @@ internal sealed partial class ShardIncarnation : IShard, ILeadership
     /// <inheritdoc/>
     public ShardKey Key { get; }
 
-    /// <summary>Tracks whether this incarnation is starting, serving, suspended or ended.</summary>
+    /// <summary>Tracks whether this loaded shard is starting, serving, suspended or ended.</summary>
     public ShardLife Life => _life;
 
     /// <summary>

@@ -4,7 +4,7 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Shards;
 
 /// <content>The status, and the checks that make a read current. They run concurrently with the loop.</content>
-internal sealed partial class ShardIncarnation
+internal sealed partial class LoadedShard
 {
     // How far a caller's clock may be ahead of the shard's. A read as of a time up to this far in the future waits for that time.
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(10);

@@ -4,7 +4,7 @@ using Synod.Engine.Votes;
 namespace Synod.Engine.Shards;
 
 /// <content>Falling asleep (docs/internals/sleeping.md).</content>
-internal sealed partial class ShardIncarnation
+internal sealed partial class LoadedShard
 {
     /// <summary>Tracks the calls to this shard, to decide when it is idle enough to sleep; null if the shard never sleeps.</summary>
     public ShardSleep? Sleep { get; }
