@@ -151,7 +151,7 @@ public sealed partial class LeaderStandby(
 
         var deposed = shards.FirstOrDefault(shard => shard.Unavailable is { Reason: UnavailableReason.Standby });
 
-        // Where ledgers sleep, the directory decides: without it this process wakes none, and the newer one opens only some.
+        // Where ledgers sleep, the ledger list decides: without it this process wakes none, and the newer one opens only some.
         var leads = shards.Take(ledgers.LetsLedgersSleep ? 1 : shards.Length)
             .Any(shard => shard.Unavailable is not { Reason: UnavailableReason.Standby or UnavailableReason.Stopped });
         return hasNewer && leads ? null : deposed?.Unavailable;

@@ -9,7 +9,7 @@ namespace Synod.Runtime;
 /// <param name="Hash">The hash of that block's header.</param>
 public readonly record struct Seen(int Shard, ulong Height, Hash256 Hash);
 
-/// <summary>A ledger's name and properties, as the ledger directory (the list of ledgers) records them.</summary>
+/// <summary>A ledger's name and properties, as the ledger list records them.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Shards">How many shards it has.</param>
 /// <param name="CreatedAt">When it was created.</param>
@@ -50,15 +50,15 @@ public sealed record LedgerInfo(LedgerName Name, int Shards, Timestamp CreatedAt
     /// </summary>
     public bool IsDeleted => Deletion is { IsDeleted: true };
 
-    /// <summary>Returns all ledgers in the state of the ledger directory, sorted by name, including deleted ones.</summary>
+    /// <summary>Returns all ledgers in the state of the ledger list, sorted by name, including deleted ones.</summary>
     internal static IReadOnlyList<LedgerInfo> ListedIn(ShardState state) =>
         [.. state.LedgerNamesFrom("").Select(name => Of(state.Ledgers[LedgerName.Parse(name)], state))];
 
-    /// <summary>Finds a ledger by name in the state of the ledger directory; null if there is none.</summary>
+    /// <summary>Finds a ledger by name in the state of the ledger list; null if there is none.</summary>
     internal static LedgerInfo? FindIn(ShardState state, LedgerName name) =>
         state.Ledgers.TryGetValue(name, out var entry) ? Of(entry, state) : null;
 
-    /// <summary>Builds a ledger's record from the entry that created it and the state of the ledger directory.</summary>
+    /// <summary>Builds a ledger's record from the entry that created it and the state of the ledger list.</summary>
     internal static LedgerInfo Of(LedgerCreated entry, ShardState state) => new(entry.Name, entry.Shards, entry.Timestamp)
     {
         // Use the canonical name of the time zone. Older versions stored other spellings, which clients may not know.

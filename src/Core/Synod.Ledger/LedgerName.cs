@@ -22,7 +22,7 @@ public readonly record struct LedgerName : ITextValue<LedgerName>
 
     private LedgerName(string value) => _value = value;
 
-    /// <summary>The ledger that lists all ledgers. Users can read it, but not create it.</summary>
+    /// <summary>The ledger list, a ledger that records all others. Users can read it, but not create it.</summary>
     public static LedgerName Directory { get; } = new("synod");
 
     /// <summary>The name as text.</summary>

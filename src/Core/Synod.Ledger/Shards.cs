@@ -11,7 +11,7 @@ public readonly record struct ShardKey(LedgerName Ledger, int Number)
     /// <summary>The most shards that a ledger may be split into.</summary>
     public const int MaxShards = 256;
 
-    /// <summary>The only shard of the ledger that lists the ledgers.</summary>
+    /// <summary>The only shard of the ledger list.</summary>
     public static ShardKey Directory { get; } = new(LedgerName.Directory, 0);
 
     /// <summary><c>ledger/number</c>, as it stands in the origin of the shard's checkpoints.</summary>

@@ -81,7 +81,7 @@ internal sealed class TenantsBench(TenantsPlan plan, TextWriter output, Cancella
         return costs;
     }
 
-    // Writes to the directory's shard alone. A ledger gets its first block when it is first opened.
+    // Writes to the ledger list's shard alone. A ledger gets its first block when it is first opened.
     private async Task ListAsync(string folder)
     {
         if (plan.Listed <= plan.Ledgers)

@@ -17,9 +17,9 @@ internal sealed class StaleSilo(LedgerInfo copied, HostPorts ports, ShardOptions
 
     protected override ICheckpointSigner Signer => ports.Signer;
 
-    protected internal override IShard Directory => DirectoryShards.Shards[0];
+    protected internal override IShard LedgerList => LedgerListShards.Shards[0];
 
-    protected override LedgerShards DirectoryShards => throw new InvalidOperationException("A payment has asked the directory.");
+    protected override LedgerShards LedgerListShards => throw new InvalidOperationException("A payment has asked the directory.");
 
     protected override LedgerShards? FindOpen(LedgerName name) => null;
 

@@ -59,11 +59,11 @@ internal sealed class SimSilo(
     protected override ICheckpointSigner Signer => ports.Signer;
 
     /// <inheritdoc/>
-    protected internal override IShard Directory => _led[0];
+    protected internal override IShard LedgerList => _led[0];
 
     /// <inheritdoc/>
-    protected override LedgerShards DirectoryShards =>
-        new(new LedgerInfo(LedgerName.Directory, 1, default), [Directory], options, ports.Time);
+    protected override LedgerShards LedgerListShards =>
+        new(new LedgerInfo(LedgerName.Directory, 1, default), [LedgerList], options, ports.Time);
 
     private SiloShards Shards => field ??= new SiloShards(
         this, new HostParts(ports with { Mending = null }, options, logs, new HostRole()), new StandbySettings(votes));

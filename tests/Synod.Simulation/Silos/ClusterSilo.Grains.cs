@@ -76,7 +76,7 @@ internal sealed partial class ClusterSilo : ISleepPeers
         await Task.Yield();
         try
         {
-            var info = key == ShardKey.Directory ? DirectoryShards.Info : Shards.Find(key.Ledger) ?? await AskLedgerAsync(key.Ledger);
+            var info = key == ShardKey.Directory ? LedgerListShards.Info : Shards.Find(key.Ledger) ?? await AskLedgerAsync(key.Ledger);
             if (info.IsDeleted || Shards.IsDeleted(key.Ledger))
             {
                 throw UnavailableException.Deleted(key.Ledger);
@@ -99,8 +99,8 @@ internal sealed partial class ClusterSilo : ISleepPeers
 
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger)
     {
-        await Directory.RunAsync(ConfirmLeadership.Instance, default);
-        return await Directory.RunAsync(new FindLedger(ledger), default) ?? throw new LedgerNotFoundException(ledger.Value);
+        await LedgerList.RunAsync(ConfirmLeadership.Instance, default);
+        return await LedgerList.RunAsync(new FindLedger(ledger), default) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     private async Task LeadAsync(Shard shard, LedgerInfo info, Activation activation)

@@ -45,7 +45,7 @@ internal sealed partial class ClusterSilo : LedgerService
         _background = parts.Background;
         var readers = new AcceptorView(Store, (n, key) => new VoteReader(key, votes[n - 1]));
         Shards = new SiloShards(View, parts, new StandbySettings(readers) { FailoverAfter = FailoverRule.MinTimeout * ClusterView.Tick });
-        Directory = new RoutedShard(this, ShardKey.Directory, run.Options);
+        LedgerList = new RoutedShard(this, ShardKey.Directory, run.Options);
         Clients = new TenantClients(this, process, run.Alarms, run.Chains);
         Access = new AccessControl(entropy, time);
         var keys = new ReplicatedValue(ReplicatedValue.Keys, Store, entropy, time);
@@ -85,7 +85,7 @@ internal sealed partial class ClusterSilo : LedgerService
         .. Trouble.Of(BackgroundWork.Keys, Access.Trouble),
     ];
 
-    protected internal override IShard Directory { get; }
+    protected internal override IShard LedgerList { get; }
 
     protected override ICheckpointSigner Signer => _ports.Signer;
 
@@ -97,8 +97,8 @@ internal sealed partial class ClusterSilo : LedgerService
 
     protected override LedgerCensus? Census => Shards.Census;
 
-    protected override LedgerShards DirectoryShards =>
-        new(new LedgerInfo(LedgerName.Directory, 1, default), [Directory], _run.Options, Process.Time);
+    protected override LedgerShards LedgerListShards =>
+        new(new LedgerInfo(LedgerName.Directory, 1, default), [LedgerList], _run.Options, Process.Time);
 
     protected override DeletionPorts DeletionPorts => new(Store, _ports.Index, _run.Options, Process.Time, Logs);
 

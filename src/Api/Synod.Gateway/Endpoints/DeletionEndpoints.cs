@@ -51,7 +51,7 @@ internal static class DeletionEndpoints
         call.Caller.Require(Right.Administer, ledger: null);
         var operation = operationOf(call.Path.Ledger(ledger));
 
-        // The API calls this a conflict, and other writes to the directory malformed.
+        // The API calls this a conflict, and other writes to the ledger list malformed.
         if (operation.IsWrite && operation.Ledger == LedgerName.Directory)
         {
             throw new ProblemException(new(ProblemType.LedgerConflict, $"'{operation.Ledger}' lists the ledgers, and cannot be deleted."));

@@ -22,7 +22,7 @@ internal static class LibraryAnswers
 
     private static async Task AnswerAsync(HttpContext httpContext, RequestDelegate write)
     {
-        // These answers belong to no ledger of a user, so they use the directory's share of the turns.
+        // These answers belong to no ledger of a user, so they use the ledger list's share of the turns.
         await httpContext.RequestServices.GetRequiredService<AnswerTurns>().For(httpContext).TakeAsync(LedgerName.Directory);
         using var bytes = new MemoryStream();
         var wire = httpContext.Features.Get<IHttpResponseBodyFeature>();

@@ -25,7 +25,7 @@ internal sealed class BodyLimits(GatewayOptions options, TimeProvider time)
     /// <summary>The most bytes of a request's body.</summary>
     public int MaxBytes => options.MaxBodyBytes;
 
-    /// <summary>The ledger whose share of memory a request uses. Routes outside the ledgers use that of the directory.</summary>
+    /// <summary>The ledger whose share of memory a request uses. Routes outside the ledgers use that of the ledger list.</summary>
     public static LedgerName LedgerOf(HttpContext httpContext) =>
         LedgerName.TryParse(httpContext.Request.RouteValues["ledger"] as string, out var ledger) ? ledger : LedgerName.Directory;
 

@@ -3,7 +3,7 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Access;
 
 /// <content>
-/// Counts the memory that the API keys use in the process's <see cref="StateMemory"/>, as part of the state of the ledger directory.
+/// Counts the memory that the API keys use in the process's <see cref="StateMemory"/>, as part of the state of the ledger list.
 /// </content>
 public sealed partial class AccessControl
 {

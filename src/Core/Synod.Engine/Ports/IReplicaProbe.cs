@@ -36,13 +36,12 @@ public sealed record ReplicaReport(string Address, ServiceRole? Role, string? Ke
 public sealed record ServiceRole(bool IsFollower, string Origin, string Key, Timestamp NewestBlock)
 {
     /// <summary>
-    /// Builds a process's description of itself from the chains that it has open; null if the ledger directory (the chain that lists all
-    /// ledgers) is not open yet.
+    /// Builds a process's description of itself from the chains that it has open; null if the ledger list is not open yet.
     /// </summary>
     internal static ServiceRole? Of(bool isFollower, IEnumerable<ChainSummary> held)
     {
         var chains = held.ToArray();
-        return ChainSummary.KeyOfDirectory(chains) is { } key && ShardOrigin.TryParse(key.Name, out var origin)
+        return ChainSummary.KeyOfLedgerList(chains) is { } key && ShardOrigin.TryParse(key.Name, out var origin)
             ? new ServiceRole(isFollower, origin.Prefix, $"{key.KeyId:x8}", chains.Max(chain => chain.NewestBlock))
             : null;
     }
@@ -57,10 +56,9 @@ internal readonly record struct ChainSummary(
     public static ChainSummary Of(ShardState state) => new(state.Key, state.HeadTimestamp, state.Signers, state.Settings);
 
     /// <summary>
-    /// Returns the key that currently signs the ledger directory, the chain that lists all ledgers; null if that chain is not among the
-    /// given ones, or has no block.
+    /// Returns the key that currently signs the ledger list; null if that chain is not among the given ones, or has no block.
     /// </summary>
-    public static VerifierKey? KeyOfDirectory(IEnumerable<ChainSummary> chains) =>
+    public static VerifierKey? KeyOfLedgerList(IEnumerable<ChainSummary> chains) =>
         chains.FirstOrDefault(chain => chain.Shard == ShardKey.Directory).Signers?.Newest is { } signer
             ? VerifierKey.For(signer.Origin, signer.Key)
             : null;

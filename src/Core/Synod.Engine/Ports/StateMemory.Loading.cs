@@ -42,8 +42,7 @@ public sealed partial class StateMemory
     }
 
     /// <summary>
-    /// True if loading a ledger must stop because the heap is nearly full. Small ledgers are never stopped, and neither is the ledger
-    /// directory, which lists all ledgers.
+    /// True if loading a ledger must stop because the heap is nearly full. Small ledgers are never stopped, and neither is the ledger list.
     /// </summary>
     internal bool MustStopLoading(LedgerName ledger)
     {

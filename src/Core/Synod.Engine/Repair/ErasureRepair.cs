@@ -9,8 +9,8 @@ namespace Synod.Engine.Repair;
 /// <summary>
 /// Completes the erasures of metadata that did not reach an acceptor, for example because it was down (docs/internals/acceptors.md,
 /// "Erasure"). It reads the <see cref="MissedErasure"/> records, repeats each erasure's Paxos round, and deletes the record. A retired
-/// acceptor's vote is rewritten in place instead. The process that leads the directory (the list of ledgers) does this for all chains,
-/// without waking any ledger. The loop of <see cref="VoteRepair"/> calls it.
+/// acceptor's vote is rewritten in place instead. The process that leads the ledger list does this for all chains, without waking any
+/// ledger. The loop of <see cref="VoteRepair"/> calls it.
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="entropy">Randomness.</param>
@@ -40,14 +40,14 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
     public string? Unfinished => _unfinished;
 
     /// <summary>Completes pending erasures for up to about one second.</summary>
-    /// <param name="directory">
+    /// <param name="ledgerList">
     /// The shard of the list of ledgers, if this process leads it. If null, another process is responsible, and nothing is done.
     /// </param>
     /// <param name="stop">Cancels at any point.</param>
     /// <returns>True if more work can follow at once.</returns>
-    public async Task<bool> RoundAsync(Shard? directory, CancellationToken stop)
+    public async Task<bool> RoundAsync(Shard? ledgerList, CancellationToken stop)
     {
-        if (directory is null)
+        if (ledgerList is null)
         {
             _pass.Clear();
             _passBegan = null;
@@ -64,7 +64,7 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
 
         while (_pass.TryDequeue(out var note))
         {
-            var isClosed = await TryCloseAsync(note.Name, note.Erasure, directory, stop);
+            var isClosed = await TryCloseAsync(note.Name, note.Erasure, ledgerList, stop);
             _kept += isClosed || IsOfRetired(note.Erasure) ? 0 : 1;
             if (time.GetElapsedTime(start) >= MaxRound)
             {
@@ -143,12 +143,12 @@ internal sealed class ErasureRepair(StoreAcceptors store, IEntropy entropy, Time
     }
 
     /// <returns>True if the record of the missed erasure was deleted; false if it stays for the next pass.</returns>
-    private async Task<bool> TryCloseAsync(string name, MissedErasure? erasure, Shard directory, CancellationToken stop)
+    private async Task<bool> TryCloseAsync(string name, MissedErasure? erasure, Shard ledgerList, CancellationToken stop)
     {
         try
         {
             // A deleted ledger needs no erasure, since its purge overwrites its blocks on every acceptor.
-            var isDue = erasure is not null && directory.FindListed(ChainOf(erasure).Ledger) is not { IsDeleted: true };
+            var isDue = erasure is not null && ledgerList.FindListed(ChainOf(erasure).Ledger) is not { IsDeleted: true };
             if (isDue && !await TryRepeatAsync(erasure!, stop))
             {
                 return false;

@@ -108,10 +108,10 @@ internal sealed partial class GapRepair(
             _handedOverAt = time.GetTimestamp();
         }
 
-        var directory = Array.Find(shards, shard => shard.Key == ShardKey.Directory);
-        if (directory is null || _leaderless?.IsFor(directory) != true)
+        var ledgerList = Array.Find(shards, shard => shard.Key == ShardKey.Directory);
+        if (ledgerList is null || _leaderless?.IsFor(ledgerList) != true)
         {
-            _leaderless = directory is null ? null : new LeaderlessChains(store, directory, entropy, time);
+            _leaderless = ledgerList is null ? null : new LeaderlessChains(store, ledgerList, entropy, time);
         }
     }
 

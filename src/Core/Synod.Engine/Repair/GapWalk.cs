@@ -13,9 +13,9 @@ namespace Synod.Engine.Repair;
 /// <param name="set">The sequence number of the store's current set of acceptors.</param>
 /// <param name="rows">Reads which ledgers sleep (their heads) and which have grown (change rows), and stores the scan's progress.</param>
 /// <param name="notes">Stores a <see cref="GapNote"/> for each ledger found.</param>
-/// <param name="directory">The shard of the list of ledgers, which this process leads.</param>
+/// <param name="ledgerList">The shard of the list of ledgers, which this process leads.</param>
 /// <param name="time">The clock. Its time is compared with the timestamps of the rows that record a ledger's growth.</param>
-internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard directory, TimeProvider time)
+internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard ledgerList, TimeProvider time)
 {
     private const int LedgersAtOnce = 16;
 
@@ -86,7 +86,7 @@ internal sealed class GapWalk(int set, StoreAlarms rows, GapNotes notes, Shard d
     /// <returns>True if the ledger may have votes missing, and a <see cref="GapNote"/> was written for it.</returns>
     private async Task<bool> NoteGapAsync(SleepingHead seen, CancellationToken stop)
     {
-        if (directory.FindListed(seen.Ledger) is not { IsDeleted: false })
+        if (ledgerList.FindListed(seen.Ledger) is not { IsDeleted: false })
         {
             return false;
         }

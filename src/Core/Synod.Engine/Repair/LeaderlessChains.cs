@@ -8,7 +8,7 @@ namespace Synod.Engine.Repair;
 /// <summary>
 /// Tells <see cref="GapRepair"/> which chains need repair although they have no leader to do it. These are the chains of API keys, silos,
 /// servers and acceptor plans, and the sleeping ledgers that have a <see cref="GapNote"/>, one page at a time. Only the process that leads
-/// the directory (the list of ledgers) has an instance.
+/// the ledger list has an instance.
 /// </summary>
 internal sealed class LeaderlessChains
 {
@@ -20,7 +20,7 @@ internal sealed class LeaderlessChains
 
     private readonly StoreAcceptors _store;
     private readonly GapNotes _notes;
-    private readonly Shard _directory;
+    private readonly Shard _ledgerList;
     private readonly TimeProvider _time;
     private readonly int _set;
     private readonly GapWalk _walk;
@@ -44,15 +44,15 @@ internal sealed class LeaderlessChains
     private bool _hasBegunPass;
     private bool _hasEndedPass;
 
-    public LeaderlessChains(StoreAcceptors store, Shard directory, IEntropy entropy, TimeProvider time)
+    public LeaderlessChains(StoreAcceptors store, Shard ledgerList, IEntropy entropy, TimeProvider time)
     {
         var rows = new StoreAlarms(store, StoreAlarms.ListTimeout, time);
         _store = store;
         _notes = new GapNotes(store, rows);
-        _directory = directory;
+        _ledgerList = ledgerList;
         _time = time;
         _set = store.Plan.Set;
-        _walk = new GapWalk(_set, rows, _notes, directory, time);
+        _walk = new GapWalk(_set, rows, _notes, ledgerList, time);
         _values = [.. store.Texts.Select(text => text.Key).Append(ReplicatedValue.KeyLog)
             .Select(key => (new ReplicatedValue(key, store, entropy, time), new TrackedChain(key, new VerifiedVotes(), 0)))];
     }
@@ -87,7 +87,7 @@ internal sealed class LeaderlessChains
     /// True if this instance is still valid: it was created for this same leader of the list of ledgers, and the set of acceptors has not
     /// changed since.
     /// </summary>
-    public bool IsFor(Shard directory) => directory == _directory && _store.Plan.Set == _set;
+    public bool IsFor(Shard ledgerList) => ledgerList == _ledgerList && _store.Plan.Set == _set;
 
     /// <summary>
     /// Makes repair look for work again at once (<see cref="SurveyAsync"/>), and go through all sleeping ledgers with missing votes anew.
@@ -181,7 +181,7 @@ internal sealed class LeaderlessChains
 
         // Delete the reminders of missing votes that are invalid or belong to a deleted ledger. A deleted ledger needs no repair, since its
         // purge overwrites its blocks on every acceptor.
-        var areObsolete = gaps.ToLookup(gap => gap.Ledger is not { } ledger || _directory.FindListed(ledger) is { IsDeleted: true });
+        var areObsolete = gaps.ToLookup(gap => gap.Ledger is not { } ledger || _ledgerList.FindListed(ledger) is { IsDeleted: true });
         foreach (var gap in areObsolete[true])
         {
             await _notes.DeleteAsync(gap, stop);

@@ -74,21 +74,19 @@ internal sealed class RepairFromCopy(
 
     public RepairReport Report { get; private set; } = new(0, 0);
 
-    /// <summary>
-    /// Repairs the directory (the list of ledgers), and then the shards of the given ledger, or of all ledgers if none is given.
-    /// </summary>
-    /// <exception cref="LedgerNotFoundException">The directory does not list that ledger.</exception>
+    /// <summary>Repairs the ledger list, and then the shards of the given ledger, or of all ledgers if none is given.</summary>
+    /// <exception cref="LedgerNotFoundException">The ledger list does not have that ledger.</exception>
     public async Task RunAsync(LedgerName? only = null)
     {
-        var directory = await MendAsync(ShardKey.Directory);
-        if (only is { } name && name != LedgerName.Directory && _faults.Count == 0 && !directory.Ledgers.ContainsKey(name))
+        var ledgerList = await MendAsync(ShardKey.Directory);
+        if (only is { } name && name != LedgerName.Directory && _faults.Count == 0 && !ledgerList.Ledgers.ContainsKey(name))
         {
             throw new LedgerNotFoundException(name.Value);
         }
 
-        foreach (var ledger in directory.Ledgers.Values.Where(ledger => only is null || ledger.Name == only))
+        foreach (var ledger in ledgerList.Ledgers.Values.Where(ledger => only is null || ledger.Name == only))
         {
-            var deletion = directory.DeletionOf(ledger.Name);
+            var deletion = ledgerList.DeletionOf(ledger.Name);
             for (var number = 0; number < ledger.Shards; number++)
             {
                 await (deletion.IsDeleted ? MendStubsAsync(deletion.Ends[number].Header) : MendAsync(new ShardKey(ledger.Name, number)));

@@ -6,8 +6,8 @@ namespace Synod.Engine.Repair;
 
 /// <content>
 /// The scrub (weekly verification of stored votes) of sleeping ledgers. It reads their votes without waking them. Once a week, the process
-/// that leads the directory (the list of ledgers) scans the heights that all ledgers stored when they fell asleep, a page at a time. A
-/// ledger that falls asleep during its scrub stays on the work list until that scrub has ended.
+/// that leads the ledger list scans the heights that all ledgers stored when they fell asleep, a page at a time. A ledger that falls asleep
+/// during its scrub stays on the work list until that scrub has ended.
 /// </content>
 internal sealed partial class Scrub
 {
@@ -49,9 +49,9 @@ internal sealed partial class Scrub
             Note(shard.Key, new CheckNote(ports.Time.GetUtcNow(), before, before + SlotsAbove, whole));
         }
 
-        var directory = led().FirstOrDefault(shard => shard.Key == ShardKey.Directory);
-        await WalkAsync(directory, stop);
-        var deletions = directory?.Deletions;
+        var ledgerList = led().FirstOrDefault(shard => shard.Key == ShardKey.Directory);
+        await WalkAsync(ledgerList, stop);
+        var deletions = ledgerList?.Deletions;
         foreach (var (shard, height) in _asleep.ToArray())
         {
             var isDeleted = deletions?.GetValueOrDefault(shard.Ledger)?.IsDeleted == true;
@@ -85,9 +85,9 @@ internal sealed partial class Scrub
     /// Loads the next page of sleeping ledgers to verify, once each ledger of the last page has been verified and searched for missing
     /// votes.
     /// </summary>
-    private async Task WalkAsync(Shard? directory, CancellationToken stop)
+    private async Task WalkAsync(Shard? ledgerList, CancellationToken stop)
     {
-        if (directory is null)
+        if (ledgerList is null)
         {
             // Another process runs the scan. Drop the cached progress, so that it is reloaded if this process becomes responsible again.
             _walk = null;

@@ -147,7 +147,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
         }
     }
 
-    private Shard? FindDirectory() => led().FirstOrDefault(shard => shard.Key == ShardKey.Directory && shard.IsRecovered);
+    private Shard? FindLedgerList() => led().FirstOrDefault(shard => shard.Key == ShardKey.Directory && shard.IsRecovered);
 
     private async Task<IReadOnlyDictionary<ShardKey, ulong>> ReadHeightsAsync(CancellationToken stop)
     {
@@ -216,7 +216,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
 
     /// <returns>A cost in bytes that is above 0 if more work can follow at once.</returns>
     private async Task<long> CompleteErasuresAsync(CancellationToken stop) =>
-        _erasures is not null && await _erasures.RoundAsync(FindDirectory(), stop) ? RecordCost : 0;
+        _erasures is not null && await _erasures.RoundAsync(FindLedgerList(), stop) ? RecordCost : 0;
 
     /// <returns>True if a read has found damage that was not known before.</returns>
     private async Task<bool> RepairReportedDamageAsync(CancellationToken stop)

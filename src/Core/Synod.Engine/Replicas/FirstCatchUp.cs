@@ -8,8 +8,8 @@ namespace Synod.Engine.Replicas;
 /// sends it no reads while its balances are old (docs/operate/followers.md, "Readiness"). This class only observes the replication, and
 /// copies nothing itself. It reads the source's heights one page at a time, so its memory does not grow with the number of ledgers.
 /// </summary>
-/// <param name="directory">The read replica's own copy of the list of ledgers.</param>
-internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost host, ReplicaSources sources, ILogger log)
+/// <param name="ledgerList">The read replica's own copy of the list of ledgers.</param>
+internal sealed partial class FirstCatchUp(ReplicaLedger ledgerList, ChangesHost host, ReplicaSources sources, ILogger log)
 {
     /// <summary>
     /// Readiness stops waiting for a ledger that has failed without progress for this long, while its source answers other requests.
@@ -42,7 +42,7 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
             return;
         }
 
-        await RepeatAsync(source => AwaitDirectoryAsync(source, stop), stop);
+        await RepeatAsync(source => AwaitLedgerListAsync(source, stop), stop);
         LedgerName? after = null;
         do
         {
@@ -62,8 +62,8 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
         }
         catch (SourceException)
         {
-            // Find out whether only this ledger fails or the whole source, by asking for the directory's height. If the whole source fails,
-            // this call throws, and the caller tries another source.
+            // Find out whether only this ledger fails or the whole source, by asking for the ledger list's height. If the whole source
+            // fails, this call throws, and the caller tries another source.
             await ReplicaChain.ReadHeightAsync(source, ShardKey.Directory, stop);
             return null;
         }
@@ -106,15 +106,15 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
         }
     }
 
-    private async Task AwaitDirectoryAsync(IBlockSource source, CancellationToken stop)
+    private async Task AwaitLedgerListAsync(IBlockSource source, CancellationToken stop)
     {
         var height = await ReplicaChain.ReadHeightAsync(source, ShardKey.Directory, stop);
         await WaitWhileBlockedAsync(source, FindObstacleAsync, stop);
 
         Task<string?> FindObstacleAsync()
         {
-            var own = host.Directory.Read(state => state.Height);
-            var obstacle = $"Its list of ledgers is at block {own} of {height}. {directory.Problems.FirstOrDefault()}".TrimEnd();
+            var own = host.LedgerList.Read(state => state.Height);
+            var obstacle = $"Its list of ledgers is at block {own} of {height}. {ledgerList.Problems.FirstOrDefault()}".TrimEnd();
             return Task.FromResult(own < height ? obstacle : null);
         }
     }
@@ -126,8 +126,8 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
         var page = await source.ReadHeadPageAsync(after, stop) ?? new ShardHeights(default, new Dictionary<ShardKey, ulong>());
         List<Goal> goals =
         [
-            .. from name in SourceChanges.ListLedgersOn(page, after, host.Directory)
-               from number in Enumerable.Range(0, host.Directory.FindListed(name)?.Shards ?? 0)
+            .. from name in SourceChanges.ListLedgersOn(page, after, host.LedgerList)
+               from number in Enumerable.Range(0, host.LedgerList.FindListed(name)?.Shards ?? 0)
                let shard = new ShardKey(name, number)
                select new Goal(shard) { Height = page.Heights.TryGetValue(shard, out var height) ? height : null },
         ];
@@ -183,7 +183,7 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
     /// </summary>
     private async Task<bool> IsSettledAsync(Goal goal, IBlockSource source, CancellationToken stop)
     {
-        if (host.Directory.FindListed(goal.Shard.Ledger) is not { IsDeleted: false })
+        if (host.LedgerList.FindListed(goal.Shard.Ledger) is not { IsDeleted: false })
         {
             return true;
         }
@@ -238,7 +238,7 @@ internal sealed partial class FirstCatchUp(ReplicaLedger directory, ChangesHost 
     {
         // Flush the buffered blocks before recording the catch-up. Otherwise a crash could leave a ready replica without the blocks that it
         // has waited for.
-        await directory.Chains[0].FlushAsync();
+        await ledgerList.Chains[0].FlushAsync();
         await host.Ports.Notes.KeepCaughtUpAsync();
     }
 

@@ -209,7 +209,7 @@ internal sealed class HintQueue(Func<HeadHint, Task<bool>> checkAsync, TimeProvi
 /// </summary>
 /// <param name="Ledger">The ledger.</param>
 /// <param name="Lister">
-/// The source whose list of heads caused this hint; null if the cause is that the ledger is new in the directory.
+/// The source whose list of heads caused this hint; null if the cause is that the ledger is new in the ledger list.
 /// </param>
 /// <param name="Head">The ledger's newest block according to that source's list; null if the list lacks the ledger.</param>
 internal sealed record HeadHint(LedgerName Ledger, IBlockSource? Lister, ListedHead? Head)

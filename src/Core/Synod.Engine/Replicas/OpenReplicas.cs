@@ -34,7 +34,7 @@ internal sealed class OpenReplicas(Func<LedgerInfo, ReplicaLedger?> make, Replic
 
     /// <summary>
     /// Returns true if the replica may close a ledger when it is idle. These are the ledgers that can sleep at the source: those with one
-    /// shard, except consortium ledgers and the directory.
+    /// shard, except consortium ledgers and the ledger list.
     /// </summary>
     public static bool MayClose(LedgerInfo ledger) => ledger is { Shards: 1, Members: null } && ledger.Name != LedgerName.Directory;
 

@@ -20,10 +20,10 @@ internal sealed class OriginHashes
     public static Hash256 Of(string origin) => Hash256.Of(Encoding.UTF8.GetBytes(origin));
 
     /// <summary>Returns the shard whose current origin (its log name in checkpoints) has the given hash; null if there is none.</summary>
-    public ShardKey? Find(Shard directory, string originHash)
+    public ShardKey? Find(Shard ledgerList, string originHash)
     {
         if (!Hash256.TryParse(originHash, out var hash)
-            || directory.Read(state => state.Signers.Newest?.Origin) is not { } newest || !ShardOrigin.TryParse(newest, out var origin))
+            || ledgerList.Read(state => state.Signers.Newest?.Origin) is not { } newest || !ShardOrigin.TryParse(newest, out var origin))
         {
             return null;
         }
@@ -36,7 +36,7 @@ internal sealed class OriginHashes
                 _ledgers.Clear();
             }
 
-            foreach (var name in directory.Read(state => state.LedgersByAge.Skip(_ledgers.Count).Select(entry => entry.Name).ToArray()))
+            foreach (var name in ledgerList.Read(state => state.LedgersByAge.Skip(_ledgers.Count).Select(entry => entry.Name).ToArray()))
             {
                 _ledgers.Add(Of(new ShardOrigin(origin.Prefix, new ShardKey(name, 0)).ToString()), name);
             }

@@ -14,19 +14,19 @@ public sealed partial class ReadReplica
         using var untilClosing = CancellationTokenSource.CreateLinkedTokenSource(stop);
         await Task.WhenAll(
             _check is null ? Task.CompletedTask : _parts.Background.RunAsync(BackgroundWork.Mending, _check.RunAsync, stop),
-            RunFollowingAsync(_directory.RunAsync, stop),
+            RunFollowingAsync(_ledgerList.RunAsync, stop),
             RunFollowingAsync(token => FollowListedAsync(untilClosing, token), stop),
             RunFollowingAsync(_firstCatchUp.RunAsync, stop),
             _parts.Background.RunAsync(BackgroundWork.Deletion, EndDeletedAsync, stop));
     }
 
-    private static int CountShards(ShardState directory) =>
-        1 + directory.LedgersByAge.Count + directory.SpreadLedgers.Sum(ledger => ledger.Shards - 1);
+    private static int CountShards(ShardState ledgerList) =>
+        1 + ledgerList.LedgersByAge.Count + ledgerList.SpreadLedgers.Sum(ledger => ledger.Shards - 1);
 
     private Task RunFollowingAsync(Func<CancellationToken, Task> loop, CancellationToken stop) =>
         _parts.Background.RunAsync(BackgroundWork.Following, loop, stop);
 
-    /// <summary>Starts a replication loop for each ledger in the directory, and for each ledger that is added later.</summary>
+    /// <summary>Starts a replication loop for each ledger in the ledger list, and for each ledger that is added later.</summary>
     /// <param name="untilClosing">
     /// Cancelled when a source reports that its ledgers sleep. That ends the loops of the ledgers that can sleep.
     /// </param>

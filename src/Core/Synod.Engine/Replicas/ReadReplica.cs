@@ -26,7 +26,7 @@ public sealed partial class ReadReplica : LedgerService
     private readonly ReplicaPorts _ports;
     private readonly ReplicaSources _sources;
     private readonly Func<LedgerInfo, ReplicaLedger> _make;
-    private readonly ReplicaLedger _directory;
+    private readonly ReplicaLedger _ledgerList;
     private readonly VoteRepair? _check;
     private readonly ILogger _log;
     private readonly ReplicaRows _rows;
@@ -59,12 +59,12 @@ public sealed partial class ReadReplica : LedgerService
         // Setting SleepAfter lets a small ledger be closed without saving a snapshot.
         var closing = options with { SleepAfter = OpenReplicas.IdleTime };
         _make = info => new ReplicaLedger(info, ports, parts, sources, trust, _closesCopies ? closing : options, log);
-        _directory = _make(new LedgerInfo(LedgerName.Directory, 1, default));
+        _ledgerList = _make(new LedgerInfo(LedgerName.Directory, 1, default));
         _rows = new ReplicaRows(ports);
         _open = new OpenReplicas(info => List.Read(state => state.DeletionOf(info.Name).IsDeleted) ? null : _make(info), _rows, ports);
         var host = new ChangesHost(List, _open, _rows, ports);
         _sleeping = new SleepingReplicas(host, sources, log);
-        _firstCatchUp = new FirstCatchUp(_directory, host, sources, log);
+        _firstCatchUp = new FirstCatchUp(_ledgerList, host, sources, log);
         _check = parts.CreateRepair(() => Shards.Concat(_kept.Values.SelectMany(ledger => ledger.Shards)));
         Witness = ports.Witness is var (name, notes)
             ? new ReplicaWitness(this, new Cosigner(name, ports.Signer.SecretFor("witness " + name)), notes, ports.Time, log)
@@ -98,7 +98,7 @@ public sealed partial class ReadReplica : LedgerService
         .. _parts.Background.Troubles,
     ];
 
-    /// <summary>For each open shard, its newest block and the history of its signing keys. The directory's shard comes first.</summary>
+    /// <summary>For each open shard, its newest block and the history of its signing keys. The ledger list's shard comes first.</summary>
     public IReadOnlyList<CopiedHead> Heads => [.. Ledgers.SelectMany(HeadsOf)];
 
     /// <inheritdoc/>
@@ -125,7 +125,7 @@ public sealed partial class ReadReplica : LedgerService
     internal SleepingReplicas Sleeping => _sleeping;
 
     /// <summary>This replica's copy of the list of ledgers.</summary>
-    internal Shard List => _directory.Shards[0];
+    internal Shard List => _ledgerList.Shards[0];
 
     internal IReadOnlyList<Discrepancy> Evidence => _ports.Notes.Evidence;
 
@@ -133,13 +133,13 @@ public sealed partial class ReadReplica : LedgerService
     protected override ICheckpointSigner Signer => _ports.Signer;
 
     /// <inheritdoc/>
-    protected internal override IShard Directory => List;
+    protected internal override IShard LedgerList => List;
 
     /// <inheritdoc/>
     protected internal override FormatGate Format => _parts.Format;
 
     /// <inheritdoc/>
-    protected override LedgerShards DirectoryShards => _directory.Router;
+    protected override LedgerShards LedgerListShards => _ledgerList.Router;
 
     /// <inheritdoc/>
     protected override LedgerCensus Census => List.Census;
@@ -155,7 +155,7 @@ public sealed partial class ReadReplica : LedgerService
         }
     }
 
-    private IEnumerable<ReplicaLedger> Ledgers => _open.All.Prepend(_directory);
+    private IEnumerable<ReplicaLedger> Ledgers => _open.All.Prepend(_ledgerList);
 
     // The shards that the status and the weekly check for damage see. A closed ledger that is just being reopened is left out: it has no
     // fault to report, and the stored row with its newest block still represents it.
@@ -164,7 +164,7 @@ public sealed partial class ReadReplica : LedgerService
 
     /// <inheritdoc/>
     public override Timeline TimelineOf(LedgerName ledger) =>
-        (_open.Find(ledger) is { IsLoaded: true } open ? open : _directory).Shards[0]
+        (_open.Find(ledger) is { IsLoaded: true } open ? open : _ledgerList).Shards[0]
             .Read(state => state.Signers.TimelineOf(state.TreeSize));
 
     /// <summary>
@@ -213,7 +213,7 @@ public sealed partial class ReadReplica : LedgerService
     public async Task LoadAsync() => await ServiceAnswer.OfAsync(async () =>
     {
         _firstCatchUp.Load();
-        await _directory.LoadAsync();
+        await _ledgerList.LoadAsync();
         await _rows.LoadAsync();
         _ledgersAtStart = List.Read(state => state.LedgersByAge.Count);
         if (_rows.Note is not null)
@@ -248,7 +248,7 @@ public sealed partial class ReadReplica : LedgerService
     /// <exception cref="UnavailableException">A ledger's stored blocks cannot be read.</exception>
     public async Task<IReadOnlyList<CopiedHead>> ListCopiedAsync() => await ServiceAnswer.OfAsync<IReadOnlyList<CopiedHead>>(async () =>
     {
-        var heads = HeadsOf(_directory).ToList();
+        var heads = HeadsOf(_ledgerList).ToList();
         foreach (var info in List.Read(LedgerInfo.ListedIn).Where(info => !info.IsDeleted))
         {
             var wasOpen = _open.Find(info.Name) is not null;
@@ -285,11 +285,11 @@ public sealed partial class ReadReplica : LedgerService
     }
 
     internal ReplicaChain? FindChain(ShardKey shard) =>
-        (shard.Ledger == LedgerName.Directory ? _directory : _open.Find(shard.Ledger))?.Chains.ElementAtOrDefault(shard.Number);
+        (shard.Ledger == LedgerName.Directory ? _ledgerList : _open.Find(shard.Ledger))?.Chains.ElementAtOrDefault(shard.Number);
 
     /// <summary>
-    /// Opens and loads a ledger, and keeps it open until the result is disposed of. Returns null if the directory does not list the ledger,
-    /// or it is deleted.
+    /// Opens and loads a ledger, and keeps it open until the result is disposed of. Returns null if the ledger list does not have the
+    /// ledger, or it is deleted.
     /// </summary>
     /// <exception cref="UnavailableException">The ledger's stored blocks cannot be read.</exception>
     internal async Task<CopyUse?> UseAsync(LedgerName ledger)

@@ -342,7 +342,7 @@ internal sealed partial class ReplicaChain
             await AwaitDependenciesAsync(source, draft.Block, block.Checkpoint, shards, stop);
             if (draft.Stage != Chain.State.Stage)
             {
-                await UntilAsync(_trust.Directory, list => draft.Stage.IsCoveredBy(list.DeletionOf(Key.Ledger)), stop);
+                await UntilAsync(_trust.LedgerList, list => draft.Stage.IsCoveredBy(list.DeletionOf(Key.Ledger)), stop);
             }
 
             stop.ThrowIfCancellationRequested();

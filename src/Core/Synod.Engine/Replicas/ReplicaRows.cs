@@ -176,8 +176,8 @@ internal sealed record ReplicaNote(int Ledgers, IReadOnlyDictionary<string, Sour
     public string? Newest { get; init; }
 
     /// <summary>
-    /// A position in the chain of the directory (the list of ledgers). This replica has destroyed its data of every ledger whose deletion
-    /// is recorded at or before this position.
+    /// A position in the chain of the ledger list. This replica has destroyed its data of every ledger whose deletion is recorded at or
+    /// before this position.
     /// </summary>
     public ulong Purged { get; init; }
 }
@@ -188,7 +188,7 @@ internal sealed record ReplicaNote(int Ledgers, IReadOnlyDictionary<string, Sour
 /// <param name="Time">The replica has all blocks that the source had at this time.</param>
 /// <param name="ComparedAt">When the last weekly comparison of all ledgers' newest blocks with the source's began.</param>
 /// <param name="Origin">
-/// The origin (log name) of the ledger directory at that time. It changes when the source recovers with data loss, which the replica can
-/// thus detect.
+/// The origin (log name) of the ledger list at that time. It changes when the source recovers with data loss, which the replica can thus
+/// detect.
 /// </param>
 internal sealed record SourcePosition(long Time, long ComparedAt, string Origin);

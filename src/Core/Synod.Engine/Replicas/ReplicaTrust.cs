@@ -8,11 +8,11 @@ namespace Synod.Engine.Replicas;
 /// trusted for all, including those of ledgers that are created later.
 /// </summary>
 /// <param name="file">The file of trusted keys.</param>
-/// <param name="directory">Returns the read replica's own copy of the list of ledgers.</param>
-internal sealed class ReplicaTrust(IReadOnlyList<VerifierKey> file, Func<Shard> directory)
+/// <param name="ledgerList">Returns the read replica's own copy of the list of ledgers.</param>
+internal sealed class ReplicaTrust(IReadOnlyList<VerifierKey> file, Func<Shard> ledgerList)
 {
     /// <summary>The read replica's own copy of the list of ledgers.</summary>
-    public Shard Directory => directory();
+    public Shard LedgerList => ledgerList();
 
     /// <summary>
     /// Returns the public keys that are trusted for a shard: those in the file of trusted keys, and each successor that a trusted key has
@@ -20,22 +20,22 @@ internal sealed class ReplicaTrust(IReadOnlyList<VerifierKey> file, Func<Shard> 
     /// </summary>
     /// <param name="signers">The history of the shard's signing keys, as its chain records them.</param>
     /// <param name="members">
-    /// For a consortium ledger, the hash of its first member list as the directory records it; otherwise null.
+    /// For a consortium ledger, the hash of its first member list as the ledger list records it; otherwise null.
     /// </param>
     public IReadOnlyList<ReadOnlyMemory<byte>> KeysOf(ShardKey shard, SignerHistory signers, Hash256? members)
     {
         if (members is not null)
         {
-            // For a consortium ledger, trust the newest member list if the first list is the one that the directory records. Replaying the
-            // chain has verified each change of members since. Also trust the consortium's member lists in the trust file, since a later
-            // list can vouch for old blocks that have no checkpoint.
+            // For a consortium ledger, trust the newest member list if the first list is the one that the ledger list records. Replaying
+            // the chain has verified each change of members since. Also trust the consortium's member lists in the trust file, since a
+            // later list can vouch for old blocks that have no checkpoint.
             return signers is [{ Members: { } first }, ..] && first.Hash == members
                 ? [signers.Newest!.Key, .. file.Where(key => key.Members?.Origin == first.Origin).Select(key => key.PublicKey)]
                 : [];
         }
 
         var keys = file.Where(key => key.Members is null).Select(key => key.PublicKey).ToList();
-        AddSuccessors(ShardKey.Directory, Directory.Read(state => state.Signers), keys);
+        AddSuccessors(ShardKey.Directory, LedgerList.Read(state => state.Signers), keys);
         AddSuccessors(shard, signers, keys);
         return keys;
     }

@@ -46,8 +46,8 @@ internal sealed partial class SleepingReplicas(ChangesHost host, ReplicaSources 
 
     /// <summary>Runs all background loops until they are stopped, and then saves their progress. It never throws.</summary>
     /// <param name="loaded">
-    /// How many ledgers the directory had when the replica started. If there is no saved progress record, these ledgers are not fetched as
-    /// new ones, because the first scan of all heads covers them.
+    /// How many ledgers the ledger list had when the replica started. If there is no saved progress record, these ledgers are not fetched
+    /// as new ones, because the first scan of all heads covers them.
     /// </param>
     /// <param name="stop">Stops the loops.</param>
     public Task RunAsync(int loaded, CancellationToken stop) => Task.WhenAll(
@@ -67,12 +67,12 @@ internal sealed partial class SleepingReplicas(ChangesHost host, ReplicaSources 
     }
 
     /// <summary>
-    /// Fetches each new ledger once it appears in the replicated directory (the list of ledgers). The sources' reports of changed ledgers
-    /// are not enough, since such a report is ignored if it arrives before the directory lists its ledger.
+    /// Fetches each new ledger once it appears in the replicated ledger list. The sources' reports of changed ledgers are not enough, since
+    /// such a report is ignored if it arrives before the ledger list has its ledger.
     /// </summary>
     /// <remarks>
-    /// A ledger whose newest block is already recorded (its stored head) is skipped. It has caught up once since the directory listed it,
-    /// so the sources' reports cover its later blocks.
+    /// A ledger whose newest block is already recorded (its stored head) is skipped. It has caught up once since it entered the ledger
+    /// list, so the sources' reports cover its later blocks.
     /// </remarks>
     private async Task FetchNewAsync(int taken, CancellationToken stop)
     {
@@ -84,10 +84,10 @@ internal sealed partial class SleepingReplicas(ChangesHost host, ReplicaSources 
             () =>
             {
                 hints.Retry();
-                LedgerName[] added = hints.HasRoom ? host.Directory.Read(NamesAfter) : [];
+                LedgerName[] added = hints.HasRoom ? host.LedgerList.Read(NamesAfter) : [];
                 hints.Add(added.Select(name => new HeadHint(name, null, null)));
                 taken += added.Length;
-                hints.SetCatchingUp(taken < host.Directory.Read(state => state.LedgersByAge.Count));
+                hints.SetCatchingUp(taken < host.LedgerList.Read(state => state.LedgersByAge.Count));
                 return SaveAsync();
             },
             stop);
@@ -170,9 +170,9 @@ internal sealed partial class SleepingReplicas(ChangesHost host, ReplicaSources 
     /// <returns>False if the check must be repeated.</returns>
     private async Task<bool> CheckAsync(HeadHint hint, CancellationToken stop)
     {
-        // Ignore this sign of new blocks in three cases. A deleted ledger is not replicated. A ledger that the directory does not list yet
-        // is fetched once it appears there. A ledger that is never closed has its own replication loop.
-        if (host.Directory.FindListed(hint.Ledger) is not { IsDeleted: false } info || !OpenReplicas.MayClose(info))
+        // Ignore this sign of new blocks in three cases. A deleted ledger is not replicated. A ledger that the ledger list does not have
+        // yet is fetched once it appears there. A ledger that is never closed has its own replication loop.
+        if (host.LedgerList.FindListed(hint.Ledger) is not { IsDeleted: false } info || !OpenReplicas.MayClose(info))
         {
             return true;
         }

@@ -37,18 +37,18 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 
     /// <summary>
     /// Returns the names of all ledgers in the range that a page of the source's list of heads (newest blocks) covers. The names come from
-    /// the replica's own directory and not from the page, since the source may omit a ledger.
+    /// the replica's own ledger list and not from the page, since the source may omit a ledger.
     /// </summary>
     /// <param name="after">The last ledger of the page before.</param>
     /// <exception cref="SourceException">The page's cursor does not advance beyond the previous page.</exception>
-    public static IEnumerable<LedgerName> ListLedgersOn(ShardHeights page, LedgerName? after, Shard directory)
+    public static IEnumerable<LedgerName> ListLedgersOn(ShardHeights page, LedgerName? after, Shard ledgerList)
     {
         if (page.Next is { } next && string.CompareOrdinal(next.Value, after?.Value) <= 0)
         {
             throw new SourceException("Its pages of heads are out of order.");
         }
 
-        var names = directory.Read(state => state.LedgerNamesFrom(after?.Value ?? "").Where(name => name != after?.Value)
+        var names = ledgerList.Read(state => state.LedgerNamesFrom(after?.Value ?? "").Where(name => name != after?.Value)
             .TakeWhile(name => page.Next is not { } last || string.CompareOrdinal(name, last.Value) <= 0).ToArray());
         return names.Select(name => LedgerName.Parse(name));
     }
@@ -64,7 +64,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     public async Task StepAsync(CancellationToken stop)
     {
         await SaveAsync();
-        if (watch is not { Problem: null, Now: { } now } || host.Directory.Read(state => state.Signers.Newest?.Origin) is not { } origin)
+        if (watch is not { Problem: null, Now: { } now } || host.LedgerList.Read(state => state.Signers.Newest?.Origin) is not { } origin)
         {
             return;
         }
@@ -188,7 +188,7 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
     private async Task ReadPageAsync(HeadScan scan, CancellationToken stop)
     {
         var page = await source.ReadHeadPageAsync(scan.After, stop) ?? throw NoHeads();
-        hints.Add(ListLedgersOn(page, scan.After, host.Directory).Select(
+        hints.Add(ListLedgersOn(page, scan.After, host.LedgerList).Select(
             name => new HeadHint(name, source, ListedHead.In(page, name)) { DoubtsLower = true, DoubtsUnhashed = scan.DoubtsUnhashed }));
         watch.WakeBehind(page, isWhole: false);
         _scan = page.Next is null ? null : scan with { After = page.Next };
@@ -219,8 +219,8 @@ internal sealed class SourceChanges(IBlockSource source, SourceWatch watch, Hint
 /// <summary>
 /// The parts of a read replica that are needed to replicate sleeping ledgers, which have no replication loop of their own.
 /// </summary>
-/// <param name="Directory">The read replica's own copy of the list of ledgers.</param>
+/// <param name="LedgerList">The read replica's own copy of the list of ledgers.</param>
 /// <param name="Copies">The ledgers that are open in memory.</param>
 /// <param name="Rows">The stored heads of closed ledgers, and the replica's progress record.</param>
 /// <param name="Ports">The clock, and the limits.</param>
-internal sealed record ChangesHost(Shard Directory, OpenReplicas Copies, ReplicaRows Rows, ReplicaPorts Ports);
+internal sealed record ChangesHost(Shard LedgerList, OpenReplicas Copies, ReplicaRows Rows, ReplicaPorts Ports);

@@ -113,8 +113,8 @@ internal sealed partial class LoadedShard
 
     private ShardAlarm? NewAlarm()
     {
-        // Only a leader that can sleep needs an alarm, the stored row that gets its ledger opened again after a crash. The ledger directory
-        // and ledgers with several shards never sleep, and consortium members and read replicas are not leaders.
+        // Only a leader that can sleep needs an alarm, the stored row that gets its ledger opened again after a crash. The ledger list and
+        // ledgers with several shards never sleep, and consortium members and read replicas are not leaders.
         var isLeader = _identity.Members is null && _ports.CopiedSignature is null;
         if (!_ports.Store.KeepsAlarms || Key == ShardKey.Directory || _identity.Shards != 1 || !isLeader)
         {

@@ -328,8 +328,8 @@ internal sealed partial class LoadedShard : IShard, ILeadership
 
         AccountId? account = (command as OpenAccount)?.Id ?? (command as ChangeAccount)?.Id ?? (command as StateBalance)?.Id;
         var isElsewhere = account is { } id && _identity.Layout.ShardOf(id) != Key.Number;
-        var isForDirectory = command is CreateLedger or ChangeLedgerState;
-        if (isForDirectory != (Key.Ledger == LedgerName.Directory) || isElsewhere)
+        var isForLedgerList = command is CreateLedger or ChangeLedgerState;
+        if (isForLedgerList != (Key.Ledger == LedgerName.Directory) || isElsewhere)
         {
             throw new ArgumentException($"{command.GetType().Name} is not for shard {Key}.", nameof(command));
         }

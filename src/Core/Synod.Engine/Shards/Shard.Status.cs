@@ -41,7 +41,7 @@ public sealed partial class Shard
     /// <inheritdoc cref="LoadedShard.IsInTransition"/>
     public bool IsInTransition => _current.IsInTransition;
 
-    /// <summary>A summary of the list of ledgers, such as their count. Only meaningful on the shard of the ledger directory.</summary>
+    /// <summary>A summary of the ledgers, such as their count. Only meaningful on the shard of the ledger list.</summary>
     public LedgerCensus Census => Read(LedgerCensus.In);
 
     /// <inheritdoc cref="ShardState.Deletions"/>
@@ -101,13 +101,11 @@ public sealed partial class Shard
 
     /// <summary>
     /// Returns a page of the ledger deletions whose latest step is recorded after <paramref name="position"/> in the chain of the ledger
-    /// directory.
+    /// list.
     /// </summary>
     public DeletionSteps DeletionsAfter(ulong position) => Read(state => DeletionSteps.In(state, position));
 
-    /// <summary>
-    /// Finds a ledger in this process's state of the ledger directory, which may be stale. Returns null if it is not listed.
-    /// </summary>
+    /// <summary>Finds a ledger in this process's state of the ledger list, which may be stale. Returns null if it is not listed.</summary>
     public LedgerInfo? FindListed(LedgerName name) => Read(state => LedgerInfo.FindIn(state, name));
 
     /// <inheritdoc cref="LoadedShard.ReadTime"/>

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content>Deletions: their steps in the directory, and the entries of a sealed shard.</content>
+/// <content>Deletions: their steps in the ledger list, and the entries of a sealed shard.</content>
 internal sealed partial class AuditBooks
 {
     private readonly Dictionary<LedgerName, LedgerStateChanged> _steps = [];

@@ -18,7 +18,7 @@ public enum LedgerState
     [JsonStringEnumMemberName("ending")]
     Ending,
 
-    /// <summary>The directory has its tombstone, and its blocks are being destroyed.</summary>
+    /// <summary>The ledger list has its tombstone, and its blocks are being destroyed.</summary>
     [JsonStringEnumMemberName("deleted")]
     Deleted,
 
@@ -50,10 +50,10 @@ public sealed record LedgerStateChanged(Timestamp Timestamp, LedgerName Name, Le
         && (State == LedgerState.Sealed ? PurgeAfter >= Timestamp : By == AuthorId.None && PurgeAfter == default);
 }
 
-/// <summary>A shard took a step of its ledger's deletion, after the directory. It touches no account.</summary>
+/// <summary>A shard took a step of its ledger's deletion, after the ledger list. It touches no account.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
 /// <param name="State">The new state. With <see cref="LedgerState.Ending"/>, this block is the shard's last.</param>
-/// <param name="Step">The number of the directory's step.</param>
+/// <param name="Step">The number of the ledger list's step.</param>
 public sealed record ShardStateChanged(Timestamp Timestamp, LedgerState State, int Step) : Entry(Timestamp)
 {
     internal const string Rule = "a shard's step has a number from 1, and opens, seals or ends it";

@@ -409,7 +409,7 @@ public sealed partial class BlockDraft
         {
             RequireLedger();
         }
-        else if (!Overlay.IsDirectory)
+        else if (!Overlay.IsLedgerList)
         {
             throw new InvalidOperationException($"Ledgers are created in shard {ShardKey.Directory}, not in {_state.Key}.");
         }
@@ -422,7 +422,7 @@ public sealed partial class BlockDraft
     private void RequireLedger()
     {
         RequireOpenShard();
-        if (Overlay.IsDirectory)
+        if (Overlay.IsLedgerList)
         {
             throw new InvalidOperationException($"Shard {_state.Key} holds ledgers only.");
         }

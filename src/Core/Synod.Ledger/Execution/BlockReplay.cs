@@ -18,7 +18,7 @@ internal sealed class BlockReplay
         _block = block;
         _draft = new BlockDraft(state, block.Header.Timestamp, block.Header.Proposer);
         _commitments = commitments ?? Hash256.OfEach(BlockHasher.InputsOf(block.Attachments));
-        if (Overlay is { IsOpen: true, IsDirectory: false }
+        if (Overlay is { IsOpen: true, IsLedgerList: false }
             && block.Entries is BlockEntries entries && ReferenceEquals(entries.Bytes, block.EntryBytes))
         {
             _postings = entries.ToBatch();
@@ -178,10 +178,10 @@ internal sealed class BlockReplay
         }
 
         var isForAnyShard = entry is ShardOpened or SignerChanged or AcceptorsChanged or AuthorsNamed;
-        var isForDirectory = entry is LedgerCreated or LedgerStateChanged;
-        if (!isForAnyShard && Overlay.IsDirectory != isForDirectory)
+        var isForLedgerList = entry is LedgerCreated or LedgerStateChanged;
+        if (!isForAnyShard && Overlay.IsLedgerList != isForLedgerList)
         {
-            return Overlay.IsDirectory ? "The directory holds ledgers only." : "Ledgers are created in the directory only.";
+            return Overlay.IsLedgerList ? "The directory holds ledgers only." : "Ledgers are created in the directory only.";
         }
 
         return entry switch

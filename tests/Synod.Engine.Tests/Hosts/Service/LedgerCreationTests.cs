@@ -10,10 +10,10 @@ public class LedgerCreationTests
     {
         await using var machine = new Machine();
         var server = await machine.StartAsync();
-        var directory = new InterceptedShard(server.Shards.First());
-        directory.Altered = answer => directory.Confirmations == 0 && answer is LedgerInfo ? null : answer;
+        var ledgerList = new InterceptedShard(server.Shards.First());
+        ledgerList.Altered = answer => ledgerList.Confirmations == 0 && answer is LedgerInfo ? null : answer;
 
-        var (info, result) = await new Front(server, directory, machine.Signer).CreateLedgerAsync(Machine.Bank, 1, default);
+        var (info, result) = await new Front(server, ledgerList, machine.Signer).CreateLedgerAsync(Machine.Bank, 1, default);
 
         Assert.IsType<CommandResult.Done>(result);
         Assert.Equal(Machine.Bank, info!.Name);
@@ -25,8 +25,8 @@ public class LedgerCreationTests
     {
         await using var machine = new Machine();
         var server = await machine.StartAsync();
-        var directory = new InterceptedShard(server.Shards.First()) { Altered = answer => answer is LedgerInfo ? null : answer };
-        var front = new Front(server, directory, machine.Signer);
+        var ledgerList = new InterceptedShard(server.Shards.First()) { Altered = answer => answer is LedgerInfo ? null : answer };
+        var front = new Front(server, ledgerList, machine.Signer);
 
         var unknown = await Assert.ThrowsAsync<OutcomeUnknownException>(() => front.CreateLedgerAsync(Machine.Bank, 1, default).AsTask());
 
@@ -34,15 +34,15 @@ public class LedgerCreationTests
     }
 
     /// <summary>A process that reaches the directory through a proxy, as a silo does.</summary>
-    private sealed class Front(LocalLedgers server, IShard directory, ICheckpointSigner signer) : LedgerService
+    private sealed class Front(LocalLedgers server, IShard ledgerList, ICheckpointSigner signer) : LedgerService
     {
         public override UnavailableException? Unavailable => null;
 
         protected override ICheckpointSigner Signer => signer;
 
-        protected internal override IShard Directory => directory;
+        protected internal override IShard LedgerList => ledgerList;
 
-        protected override LedgerShards DirectoryShards => throw new NotSupportedException();
+        protected override LedgerShards LedgerListShards => throw new NotSupportedException();
 
         protected override LedgerShards? FindOpen(LedgerName name) => null;
 

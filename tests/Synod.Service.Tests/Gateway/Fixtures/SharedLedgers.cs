@@ -30,11 +30,11 @@ internal sealed class SharedLedgers(LocalLedgers ledgers, ICheckpointSigner sign
 
     protected override ICheckpointSigner Signer => signer;
 
-    protected override IShard Directory => ledgers.Shards.First();
+    protected override IShard LedgerList => ledgers.Shards.First();
 
     protected override IEnumerable<Shard> LedHere => ledgers.Shards;
 
-    protected override LedgerShards DirectoryShards => throw new NotSupportedException();
+    protected override LedgerShards LedgerListShards => throw new NotSupportedException();
 
     protected override LedgerShards? FindOpen(LedgerName name) => name == Silent
         ? throw new UnavailableException(Reason, $"{name} does not answer.")

@@ -20,8 +20,8 @@ namespace Synod.Engine.Hosts;
 /// </remarks>
 /// <param name="store">The store's acceptors.</param>
 /// <param name="listShards">
-/// Lists all shards. The first must be that of the directory, the ledger that lists all other ledgers. The enumeration must be lazy: it may
-/// read the list of ledgers only after that first item was consumed.
+/// Lists all shards. The first must be that of the ledger list. The enumeration must be lazy: it may read the list of ledgers only after
+/// that first item was consumed.
 /// </param>
 /// <param name="timeout">How long one acceptor may take for one request.</param>
 /// <param name="entropy">Randomness.</param>
@@ -330,8 +330,8 @@ public sealed partial class AcceptorChange(
         var batch = new List<IMovingChain>();
         await foreach (var chain in listShards(cancellationToken))
         {
-            // The first chain is the directory (the list of ledgers). It is handled alone, before the other ledgers are listed. Once the
-            // directory has switched to the next set of acceptors, any new ledger begins on that set, so no ledger is missed.
+            // The first chain is the ledger list. It is handled alone, before the other ledgers are listed. Once the ledger list has
+            // switched to the next set of acceptors, any new ledger begins on that set, so no ledger is missed.
             batch.Add(chain);
             if (targets.Count == 0 || batch.Count == ChainsPerBatch)
             {

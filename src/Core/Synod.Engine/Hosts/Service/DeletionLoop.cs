@@ -5,9 +5,9 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The background loop that finishes ledger deletions (docs/internals/deletion.md). A deletion takes several steps, and a crash may
-/// interrupt any of them. So each step is first recorded in the ledger directory (the list of ledgers), and this loop acts on those
-/// records. Every process closes the shards of deleted ledgers, and drops their indexes and checkpoints. The directory's leader also
-/// completes interrupted steps, and purges the blocks. All of this work is safe to repeat.
+/// interrupt any of them. So each step is first recorded in the ledger list, and this loop acts on those records. Every process closes the
+/// shards of deleted ledgers, and drops their indexes and checkpoints. The ledger list's leader also completes interrupted steps, and
+/// purges the blocks. All of this work is safe to repeat.
 /// </summary>
 /// <remarks>
 /// Each round reads only the steps that are new. Two progress records, a <see cref="DeletionNote"/> in the store and a position in the
@@ -15,9 +15,9 @@ namespace Synod.Engine.Hosts;
 /// </remarks>
 /// <param name="steps">Carries out the steps of a deletion.</param>
 /// <param name="read">
-/// Returns the deletion steps after a position in the directory's log; null while this process has not loaded the directory.
+/// Returns the deletion steps after a position in the ledger list's log; null while this process has not loaded the ledger list.
 /// </param>
-/// <param name="leads">True while this process leads the directory.</param>
+/// <param name="leads">True while this process leads the ledger list.</param>
 /// <param name="closeAsync">Closes this process's shards of a ledger.</param>
 internal sealed class DeletionLoop(
     LedgerDeletions steps, DeletionPorts ports, Func<ulong, DeletionSteps?> read, Func<bool> leads, Func<LedgerName, Task> closeAsync)
@@ -37,10 +37,10 @@ internal sealed class DeletionLoop(
 
     private readonly string _store = ChangesNote.IdOf(ports.Acceptors);
 
-    // Failures by ledger name. A failure to read or write this loop's saved progress is filed under the name of the ledger directory.
+    // Failures by ledger name. A failure to read or write this loop's saved progress is filed under the name of the ledger list.
     private readonly RoundFailures _failures = new(ports.Log);
 
-    // Used by the loop only. _seen is the position in the directory's log up to which steps have been read. _pending has those steps that
+    // Used by the loop only. _seen is the position in the ledger list's log up to which steps have been read. _pending has those steps that
     // this process has not finished, and _dropped has the ledgers whose data it has dropped.
     private readonly Dictionary<LedgerName, LedgerDeletion> _pending = [];
     private readonly HashSet<LedgerName> _dropped = [];
@@ -188,7 +188,7 @@ internal sealed class DeletionLoop(
         else if (await TryAsync(name, () => steps.CompleteAsync(name, new ShardStage(state, step), stop), stop)
             && state != LedgerState.Ending)
         {
-            // A deletion in the state Ending stays pending until the directory shows the ledger as deleted.
+            // A deletion in the state Ending stays pending until the ledger list shows the ledger as deleted.
             _pending.Remove(name);
         }
     }
@@ -259,7 +259,7 @@ internal sealed class DeletionLoop(
 
     private async Task RepeatDropsAsync(DeletionNote note, CancellationToken stop)
     {
-        // Wait until this process has read the directory up to Marked. Otherwise it could miss deleted ledgers.
+        // Wait until this process has read the ledger list up to Marked. Otherwise it could miss deleted ledgers.
         if (_seen < note.Marked || read(note.Repeated) is not { } old)
         {
             return;

@@ -1,16 +1,16 @@
 namespace Synod.Engine.Hosts;
 
 /// <summary>
-/// The progress record of <see cref="DeletionLoop"/>: how far the leaders of the ledger directory have got with finishing deletions
+/// The progress record of <see cref="DeletionLoop"/>: how far the leaders of the ledger list have got with finishing deletions
 /// (docs/reference/formats.md, "Alarms").
 /// </summary>
 /// <remarks>
-/// The numbers are positions of entries in the directory's log. If the record is outdated or lost, work is only repeated.
+/// The numbers are positions of entries in the ledger list's log. If the record is outdated or lost, work is only repeated.
 /// </remarks>
 /// <param name="Store">
 /// The store's id in hex. After a restore, the table may still contain the record of another store, which is then ignored.
 /// </param>
-/// <param name="Origin">The name of the directory's log, which changes after a recovery with data loss.</param>
+/// <param name="Origin">The name of the ledger list's log, which changes after a recovery with data loss.</param>
 internal sealed record DeletionNote(string Store, string Origin)
 {
     public const string Name = "deletions";

@@ -41,7 +41,7 @@ internal sealed partial class Fencing(
     // replaced, or a failed round.
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
 
-    private readonly string _directory = new ShardOrigin(origin, ShardKey.Directory).ToString();
+    private readonly string _ledgerListOrigin = new ShardOrigin(origin, ShardKey.Directory).ToString();
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RoundFailures _failures = new(log);
     private volatile string? _fence;
@@ -207,7 +207,7 @@ internal sealed partial class Fencing(
 
     private async Task JudgeAsync(ReplicaReport[] answers, CancellationToken cancellationToken)
     {
-        var held = ChainSummary.KeyOfDirectory(Held.Select(chain => chain.Observe(ChainSummary.Of)));
+        var held = ChainSummary.KeyOfLedgerList(Held.Select(chain => chain.Observe(ChainSummary.Of)));
         if (held is not null && answers.All(answer => FindKeyChange(answer, held) is null))
         {
             return;
@@ -349,7 +349,7 @@ internal sealed partial class Fencing(
 
     private bool IsFenceOfThisTimeline(Setting setting) => setting.Name == SettingName && IsOfThisTimeline(setting.Value);
 
-    private bool IsOfThisTimeline(string? change) => change?.StartsWith(_directory + "\n", StringComparison.Ordinal) == true;
+    private bool IsOfThisTimeline(string? change) => change?.StartsWith(_ledgerListOrigin + "\n", StringComparison.Ordinal) == true;
 
     private static string[] AddressesIn(IEnumerable<Setting> settings) =>
     [

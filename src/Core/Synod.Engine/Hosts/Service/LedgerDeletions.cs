@@ -8,25 +8,24 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Deletes ledgers (docs/internals/deletion.md). A deletion first seals a ledger against new commands. After a grace period it ends the
-/// ledger's chains and writes a tombstone (the record that the ledger is deleted), and <see cref="DeletionLoop"/> then destroys the
-/// blocks. Each step is recorded in the ledger directory (the list of ledgers) before the shards take it, so that another process can
-/// finish it after a crash.
+/// ledger's chains and writes a tombstone (the record that the ledger is deleted), and <see cref="DeletionLoop"/> then destroys the blocks.
+/// Each step is recorded in the ledger list before the shards take it, so that another process can finish it after a crash.
 /// </summary>
 /// <remarks>
 /// Every call may be repeated, in any process. A refusal is a <see cref="RefusedException"/>. After an
-/// <see cref="OutcomeUnknownException"/>, the directory's leader completes the step if it was committed. A call returns the newest state,
+/// <see cref="OutcomeUnknownException"/>, the ledger list's leader completes the step if it was committed. A call returns the newest state,
 /// which a concurrent call may already have changed again.
 /// </remarks>
 public sealed partial class LedgerDeletions
 {
     private readonly LedgerService _service;
-    private readonly IShard _directory;
+    private readonly IShard _ledgerList;
     private readonly DeletionPorts? _ports;
 
-    internal LedgerDeletions(LedgerService service, IShard directory, DeletionPorts? ports)
+    internal LedgerDeletions(LedgerService service, IShard ledgerList, DeletionPorts? ports)
     {
         _service = service;
-        _directory = directory;
+        _ledgerList = ledgerList;
         _ports = ports;
     }
 
@@ -56,7 +55,7 @@ public sealed partial class LedgerDeletions
         RequestAsync(ledger, LedgerState.Open, force: false, cancellationToken);
 
     /// <summary>
-    /// Permanently deletes a ledger that is already sealed (closed to new commands). It returns once the ledger directory has recorded the
+    /// Permanently deletes a ledger that is already sealed (closed to new commands). It returns once the ledger list has recorded the
     /// deletion. The blocks are destroyed in the background. It is refused while scheduled transactions are open.
     /// </summary>
     public ValueTask<DeletionStatus> PurgeAsync(LedgerName ledger, CancellationToken cancellationToken) =>
@@ -67,8 +66,8 @@ public sealed partial class LedgerDeletions
         RequestAsync(ledger, LedgerState.Ending, force, cancellationToken);
 
     /// <summary>
-    /// Applies a deletion step that the ledger directory has committed to all of the ledger's shards. If the step ends their chains, it
-    /// then records in the directory that the ledger is deleted. That record, the tombstone, has each shard's last block header.
+    /// Applies a deletion step that the ledger list has committed to all of the ledger's shards. If the step ends their chains, it then
+    /// records in the ledger list that the ledger is deleted. That record, the tombstone, has each shard's last block header.
     /// </summary>
     internal async Task CompleteAsync(LedgerName name, ShardStage step, CancellationToken cancellationToken)
     {
@@ -91,10 +90,10 @@ public sealed partial class LedgerDeletions
         }
     }
 
-    /// <summary>Records a deletion step in the ledger directory. Returns false if a concurrent step was recorded first.</summary>
+    /// <summary>Records a deletion step in the ledger list. Returns false if a concurrent step was recorded first.</summary>
     internal async Task<bool> TryWriteAsync(ChangeLedgerState step, CancellationToken cancellationToken)
     {
-        var result = (await _directory.SubmitAsync([step], default, cancellationToken))[0];
+        var result = (await _ledgerList.SubmitAsync([step], default, cancellationToken))[0];
         if (result is CommandResult.Done { IsRepeat: false })
         {
             LogStateChanged(_ports!.Log, step.Name, step.State);
@@ -158,8 +157,8 @@ public sealed partial class LedgerDeletions
         });
 
     /// <summary>
-    /// Records the deletion step that leads to the requested state in the ledger directory, unless the ledger has already reached that
-    /// state. Returns the resulting step; null if a concurrent step was recorded first.
+    /// Records the deletion step that leads to the requested state in the ledger list, unless the ledger has already reached that state.
+    /// Returns the resulting step; null if a concurrent step was recorded first.
     /// </summary>
     private async Task<ShardStage?> TryChooseAsync(LedgerInfo ledger, LedgerState wish, bool force, CancellationToken cancellationToken)
     {
@@ -204,7 +203,7 @@ public sealed partial class LedgerDeletions
         }
         catch (Exception e) when (IsTombstone(e))
         {
-            // Another caller has already deleted the ledger. The next write to the directory will detect that.
+            // Another caller has already deleted the ledger. The next write to the ledger list will detect that.
         }
     }
 

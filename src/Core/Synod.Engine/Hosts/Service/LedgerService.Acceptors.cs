@@ -16,7 +16,7 @@ public abstract partial class LedgerService
 
     /// <summary>
     /// Runs the loop that keeps this process's view of the store's <see cref="AcceptorPlan"/> (the record of which acceptors it has) up to
-    /// date. While this process leads the ledger directory, the loop also carries out any change of the acceptors.
+    /// date. While this process leads the ledger list, the loop also carries out any change of the acceptors.
     /// </summary>
     /// <param name="store">The acceptors. If the store does not support changing them, the loop does not run.</param>
     /// <param name="notes">Saves the progress of a change across restarts; null if progress is not saved.</param>

@@ -11,7 +11,7 @@ public abstract partial class LedgerService
     private volatile DeletionLoop? _keeper;
 
     /// <summary>The steps of deleting a ledger.</summary>
-    public LedgerDeletions Deletions => field ??= new LedgerDeletions(this, Directory, DeletionPorts);
+    public LedgerDeletions Deletions => field ??= new LedgerDeletions(this, LedgerList, DeletionPorts);
 
     /// <summary>The health warnings about deletions that this process is failing to complete.</summary>
     public IReadOnlyList<Trouble> DeletionTroubles => ProcessTroubles.Of(null, null, _keeper?.Troubles ?? []);
@@ -23,11 +23,11 @@ public abstract partial class LedgerService
     internal virtual IReadOnlyList<LedgerName> Kept => [];
 
     /// <summary>
-    /// Runs the <see cref="DeletionLoop"/>, which drops this process's data of deleted ledgers. While this process leads the ledger
-    /// directory, the keeper also completes interrupted deletions.
+    /// Runs the <see cref="DeletionLoop"/>, which drops this process's data of deleted ledgers. While this process leads the ledger list,
+    /// the keeper also completes interrupted deletions.
     /// </summary>
     /// <param name="read">
-    /// Returns the deletion steps after a position in the directory's log; null while this process has not loaded the directory.
+    /// Returns the deletion steps after a position in the ledger list's log; null while this process has not loaded the ledger list.
     /// </param>
     /// <param name="stop">Ends it, without an exception.</param>
     public Task KeepDeletionsAsync(Func<ulong, DeletionSteps?> read, CancellationToken stop)

@@ -11,7 +11,7 @@ public abstract partial class LedgerService
     internal HeadCache AllHeads { get; } = new();
 
     /// <summary>The ledgers' clock.</summary>
-    internal TimeProvider LedgerTime => DirectoryShards.Time;
+    internal TimeProvider LedgerTime => LedgerListShards.Time;
 
     /// <summary>
     /// The rows on the acceptors that record each sleeping ledger's head. A silo without <c>--sleep-after</c> needs these rows too, because

@@ -10,8 +10,8 @@ namespace Synod.Engine.Hosts;
 /// </content>
 public abstract partial class LedgerService
 {
-    // The ledger in which read replicas register for all ledgers; null unless ledgers sleep. This process's view of the ledger directory
-    // may be out of date, so this may be a ledger that is being purged.
+    // The ledger in which read replicas register for all ledgers; null unless ledgers sleep. This process's view of the ledger list may be
+    // out of date, so this may be a ledger that is being purged.
     internal LedgerInfo? RegistryLedger => Alarms is null ? null : Census?.OldestOpen;
 
     /// <summary>Reads the registrations of the read replicas that are registered for all ledgers.</summary>
@@ -33,7 +33,7 @@ public abstract partial class LedgerService
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
         if ((RegistryLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
-            || await Directory.RunAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
+            || await LedgerList.RunAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
         {
             return;
         }
@@ -56,9 +56,9 @@ public abstract partial class LedgerService
         static ChangeSetting CopyOf(Setting note) => new(note.Name, note.Value, null);
     }
 
-    /// <summary>Returns the verifier key of the ledger directory (the list of ledgers), read after its leader is confirmed.</summary>
+    /// <summary>Returns the verifier key of the ledger list, read after its leader is confirmed.</summary>
     internal async Task<VerifierKey> ConfirmKeyAsync(CancellationToken cancellationToken) =>
-        VerifierKey.Parse(await Directory.RunAsync(new ConfirmKey(), cancellationToken));
+        VerifierKey.Parse(await LedgerList.RunAsync(new ConfirmKey(), cancellationToken));
 
     /// <summary>Reads a ledger's configuration entries from its first shard.</summary>
     internal async Task<IReadOnlyList<Setting>> ReadSettingsAsync(LedgerInfo ledger, CancellationToken cancellationToken) =>
@@ -71,7 +71,7 @@ public abstract partial class LedgerService
     /// <returns>False if any ledger did not store the entry.</returns>
     internal async Task<bool> SetInEachLedgerAsync(string name, string value, CancellationToken cancellationToken)
     {
-        var ledgers = RegistryLedger is { } noting ? [noting] : (await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken))
+        var ledgers = RegistryLedger is { } noting ? [noting] : (await LedgerList.RunAsync(ListAllLedgers.Instance, cancellationToken))
             .Where(ledger => ledger.Members is null && ledger.State < LedgerState.Ending);
         var results = await Task.WhenAll(ledgers.Select(async ledger =>
         {
@@ -109,7 +109,7 @@ public abstract partial class LedgerService
     private async Task<Setting[]> ReadNotesOfOldestAsync(LedgerName without, CancellationToken cancellationToken)
     {
         LedgerName? ended = null;
-        while (await Directory.RunAsync(new FindOldest(without), cancellationToken) is { } oldest && oldest.Name != ended)
+        while (await LedgerList.RunAsync(new FindOldest(without), cancellationToken) is { } oldest && oldest.Name != ended)
         {
             try
             {
@@ -130,8 +130,8 @@ public abstract partial class LedgerService
 }
 
 /// <summary>
-/// A query to the ledger directory for the ledger that will be <see cref="LedgerCensus.OldestOpen"/> once <c>Without</c> is purged. It is
-/// read after leadership is confirmed.
+/// A query to the ledger list for the ledger that will be <see cref="LedgerCensus.OldestOpen"/> once <c>Without</c> is purged. It is read
+/// after leadership is confirmed.
 /// </summary>
 [WireName("find-oldest")]
 internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperation<LedgerInfo?>
@@ -144,9 +144,9 @@ internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperatio
 }
 
 /// <summary>
-/// A query to the ledger directory: which ledger inherits the list of read replicas from a ledger that is being deleted? That is the next
-/// one by age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is
-/// read after leadership is confirmed.
+/// A query to the ledger list: which ledger inherits the list of read replicas from a ledger that is being deleted? That is the next one by
+/// age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is read
+/// after leadership is confirmed.
 /// </summary>
 [WireName("find-heir")]
 internal sealed record FindHeir([Field(1)] LedgerName Ledger) : ShardOperation<LedgerInfo?>

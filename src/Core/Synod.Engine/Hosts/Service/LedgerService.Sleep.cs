@@ -87,7 +87,7 @@ public abstract partial class LedgerService
 
     private protected SleepLoop? CreateSleepKeeper(ulong maxBlocks, ILogger log) =>
         _sleep = Alarms is not { } watch ? null : new SleepLoop(watch, new SleepHost(
-            Directory, () => Census, () => LedHere.Where(shard => shard.Key != ShardKey.Directory), Leads, FindAsync, ForgetUnused,
+            LedgerList, () => Census, () => LedHere.Where(shard => shard.Key != ShardKey.Directory), Leads, FindAsync, ForgetUnused,
             maxBlocks, log)
         {
             FindLed = FindLed,
@@ -123,7 +123,7 @@ public abstract partial class LedgerService
     {
         if (Alarms is not { } watch)
         {
-            return await Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
+            return await LedgerList.RunAsync(ListAllLedgers.Instance, cancellationToken);
         }
 
         // The leaders' reports miss the shards of a slow silo, and shards that are still waking. Find those by their alarms: a ledger has a
@@ -133,6 +133,6 @@ public abstract partial class LedgerService
         var awake = (await ListLedAsync()).Select(shard => shard.Key.Ledger)
             .Union(armed.Select(alarm => alarm.Ledger))
             .Union(Census?.AlwaysAwake.Select(ledger => ledger.Name) ?? []);
-        return await Directory.RunAsync(new ListLedgers(int.MaxValue, Among: [.. awake]), cancellationToken);
+        return await LedgerList.RunAsync(new ListLedgers(int.MaxValue, Among: [.. awake]), cancellationToken);
     }
 }

@@ -6,8 +6,8 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The base of the implementations of <see cref="ILedgerService"/>. It finds and opens ledgers for commands and for each
-/// <see cref="Operation{T}"/>, and translates failures into the service's exceptions. It looks ledgers up in the ledger directory: the list
-/// of all ledgers, which is itself a ledger named <c>synod</c>.
+/// <see cref="Operation{T}"/>, and translates failures into the service's exceptions. It looks ledgers up in the ledger list, which is
+/// itself a ledger named <c>synod</c>.
 /// </summary>
 public abstract partial class LedgerService : ILedgerService
 {
@@ -27,14 +27,14 @@ public abstract partial class LedgerService : ILedgerService
         cancellationToken =>
         {
             ThrowIfUnavailable();
-            return Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
+            return LedgerList.RunAsync(ListAllLedgers.Instance, cancellationToken);
         },
         () => LedHere,
         SendsEventsOf,
         Signer);
 
     /// <summary>The shard whose chain lists the ledgers.</summary>
-    protected internal abstract IShard Directory { get; }
+    protected internal abstract IShard LedgerList { get; }
 
     /// <summary>Checks and raises the store format; null for a service that never raises it.</summary>
     protected internal virtual FormatGate? Format => null;
@@ -45,8 +45,8 @@ public abstract partial class LedgerService : ILedgerService
     /// <summary>The shards that this process leads, in any order.</summary>
     protected virtual IEnumerable<Shard> LedHere => [];
 
-    /// <summary>The ledger directory, presented as a ledger of one shard.</summary>
-    protected abstract LedgerShards DirectoryShards { get; }
+    /// <summary>The ledger list, presented as a ledger of one shard.</summary>
+    protected abstract LedgerShards LedgerListShards { get; }
 
     private protected static RefusedException NoMember => new(new Refusal(
         RefusalCode.LedgerConflict,
@@ -90,7 +90,7 @@ public abstract partial class LedgerService : ILedgerService
     internal async ValueTask<LedgerShards> FindAsync(LedgerName name, CancellationToken cancellationToken) =>
         await TryFindAsync(name, cancellationToken) ?? throw new LedgerNotFoundException(name.Value);
 
-    /// <summary>Like <see cref="FindAsync"/>, but treats the ledger directory as not found, because it has no accounts.</summary>
+    /// <summary>Like <see cref="FindAsync"/>, but treats the ledger list as not found, because it has no accounts.</summary>
     internal ValueTask<LedgerShards> FindBooksAsync(LedgerName name, CancellationToken cancellationToken) =>
         name == LedgerName.Directory ? throw new LedgerNotFoundException(name.Value) : FindAsync(name, cancellationToken);
 
@@ -99,7 +99,7 @@ public abstract partial class LedgerService : ILedgerService
     {
         if (name == LedgerName.Directory)
         {
-            return DirectoryShards;
+            return LedgerListShards;
         }
 
         ThrowIfDeleted(name);
@@ -108,7 +108,7 @@ public abstract partial class LedgerService : ILedgerService
             return ledger;
         }
 
-        // The cached directory is safe to use even if it is out of date. A name is never reused, a ledger's layout never changes, and the
+        // The cached ledger list is safe to use even if it is out of date. A name is never reused, a ledger's layout never changes, and the
         // shards themselves refuse requests if the ledger has since been sealed or deleted.
         if (FindInCopy(name) is { State: LedgerState.Open } copied)
         {
@@ -116,8 +116,8 @@ public abstract partial class LedgerService : ILedgerService
         }
 
         // Another process may have created it, so "no such ledger" counts only after leadership is confirmed.
-        await Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
-        return await Directory.RunAsync(new FindLedger(name), cancellationToken) is not { } info ? null
+        await LedgerList.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await LedgerList.RunAsync(new FindLedger(name), cancellationToken) is not { } info ? null
             : info.IsDeleted ? throw new LedgerNotFoundException(name.Value, isDeleted: true)
             : await OpenAsync(info);
     }
@@ -136,12 +136,12 @@ public abstract partial class LedgerService : ILedgerService
     protected abstract LedgerShards? FindOpen(LedgerName name);
 
     /// <summary>
-    /// Looks a ledger up in this process's cached ledger directory, which may be out of date. Null means that the caller must ask the
-    /// directory's leader.
+    /// Looks a ledger up in this process's cached ledger list, which may be out of date. Null means that the caller must ask the ledger
+    /// list's leader.
     /// </summary>
     protected virtual LedgerInfo? FindInCopy(LedgerName name) => null;
 
-    /// <summary>Opens a ledger that the directory lists; completes when its shards answer.</summary>
+    /// <summary>Opens a ledger that the ledger list has; completes when its shards answer.</summary>
     protected internal abstract Task<LedgerShards> OpenAsync(LedgerInfo info);
 
     /// <summary>The status of every shard whose leader answers.</summary>

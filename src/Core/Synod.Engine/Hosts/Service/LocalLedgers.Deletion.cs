@@ -10,8 +10,7 @@ public sealed partial class LocalLedgers
     /// <inheritdoc/>
     protected override DeletionPorts DeletionPorts => _parts.DeletionPorts;
 
-    // Starts the deletion loop on first use. Only this process writes the ledger directory, so the loop has no work before the first
-    // deletion.
+    // Starts the deletion loop on first use. Only this process writes the ledger list, so the loop has no work before the first deletion.
     internal override void WakeDeletions()
     {
         if (Interlocked.Exchange(ref _isDeletionLoopStarted, 1) == 0)
@@ -27,7 +26,7 @@ public sealed partial class LocalLedgers
         async Task KeepAsync(CancellationToken stop)
         {
             await Task.Yield();
-            await KeepDeletionsAsync(_directory.DeletionsAfter, stop);
+            await KeepDeletionsAsync(_ledgerList.DeletionsAfter, stop);
         }
     }
 

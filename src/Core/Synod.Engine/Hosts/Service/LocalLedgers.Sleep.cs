@@ -18,7 +18,7 @@ public sealed partial class LocalLedgers
     protected override AlarmWatch? Alarms => _parts.Alarms;
 
     /// <inheritdoc/>
-    protected override LedgerCensus Census => _directory.Census;
+    protected override LedgerCensus Census => _ledgerList.Census;
 
     /// <inheritdoc/>
     protected override Shard? FindLed(ShardKey shard) =>
@@ -60,10 +60,10 @@ public sealed partial class LocalLedgers
         }
     }
 
-    // Returns why no ledger accepts writes; null if one does. If ledgers sleep, a healthy ledger directory is enough, because a sleeping
-    // ledger may accept writes even when no awake ledger does.
+    // Returns why no ledger accepts writes; null if one does. If ledgers sleep, a healthy ledger list is enough, because a sleeping ledger
+    // may accept writes even when no awake ledger does.
     private UnavailableException? FindWhyNoWrites() =>
-        LetsLedgersSleep && _directory.Status.Unavailable is null ? null : LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
+        LetsLedgersSleep && _ledgerList.Status.Unavailable is null ? null : LedShard.WhyNoWrites(Shards.Select(shard => shard.Status));
 
     private WakingShard WakeOnCall(Shard shard) => new(
         shard,
@@ -77,7 +77,7 @@ public sealed partial class LocalLedgers
     /// <summary>
     /// Waits for a shard's loop to end, because the shard fell asleep or another process took it over, and then removes the ledger from the
     /// open ones. A takeover does not prove that this process was replaced: an older process may have woken the ledger just before it was
-    /// itself deposed. So the next call checks whether this process still leads the ledger directory.
+    /// itself deposed. So the next call checks whether this process still leads the ledger list.
     /// </summary>
     private async Task ForgetAfterAsync(Task loop, Shard shard)
     {

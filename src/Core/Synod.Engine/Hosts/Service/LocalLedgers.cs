@@ -34,7 +34,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     private readonly ConcurrentQueue<Task> _loops = [];
     private readonly ConcurrentDictionary<ShardKey, CheckpointSaver> _keepers = new();
     private readonly SemaphoreSlim _opening = new(1);
-    private readonly Shard _directory;
+    private readonly Shard _ledgerList;
     private readonly AcceptorCheck _quorum;
     private readonly VoteRepair? _repair;
     private readonly Fencing? _fencing;
@@ -50,12 +50,12 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         _ports = ports;
         _options = options;
         _unavailable = _starting;
-        _directory = NewShard(new LedgerInfo(LedgerName.Directory, 1, default), 0);
+        _ledgerList = NewShard(new LedgerInfo(LedgerName.Directory, 1, default), 0);
         _repair = _parts.CreateRepair(() => Shards);
         _quorum = new AcceptorCheck(
             ports.Acceptors, options.AcceptorTimeout, ports.Time, number => _repair?.Lost.GetValueOrDefault(number));
         _leadership = new CachedCall<UnavailableException?>(ConfirmLeadershipAsync, ports.Time);
-        _fencing = _parts.CreateFencing(() => LedHere.Prepend(_directory), () => [], _ => Task.FromResult<LedgerService>(this));
+        _fencing = _parts.CreateFencing(() => LedHere.Prepend(_ledgerList), () => [], _ => Task.FromResult<LedgerService>(this));
     }
 
     /// <inheritdoc/>
@@ -129,32 +129,32 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// </summary>
     public IStoreProcesses? Processes { get; set; }
 
-    /// <summary>All awake shards, starting with the shard of the ledger directory.</summary>
+    /// <summary>All awake shards, starting with the shard of the ledger list.</summary>
     public IEnumerable<Shard> Shards => OpenShards.Where(shard => !shard.IsInTransition);
 
     /// <inheritdoc/>
     protected override ICheckpointSigner Signer => _ports.Signer;
 
     /// <inheritdoc/>
-    protected internal override IShard Directory => _directory;
+    protected internal override IShard LedgerList => _ledgerList;
 
     /// <inheritdoc/>
     protected override IEnumerable<Shard> LedHere =>
         _ledgers.SelectMany(ledger => ledger.Value.Shards).Where(shard => !shard.IsInTransition);
 
     /// <inheritdoc/>
-    protected override LedgerShards DirectoryShards =>
-        new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], _options, _ports.Time);
+    protected override LedgerShards LedgerListShards =>
+        new(new LedgerInfo(LedgerName.Directory, 1, default), [_ledgerList], _options, _ports.Time);
 
     private IEnumerable<Shard> OpenShards => _ledgers.Values
         .OrderBy(l => l.Router.Info.Name.Value, StringComparer.Ordinal)
         .SelectMany(l => l.Shards)
-        .Prepend(_directory);
+        .Prepend(_ledgerList);
 
     private IEnumerable<Task> Loops => _loops.Concat(_ledgers.Values.SelectMany(ledger => ledger.Loops));
 
     /// <summary>Recovers the shards of all ledgers that cannot sleep, which keeps their previous leader from writing.</summary>
-    /// <returns>How each shard was recovered, the directory's first.</returns>
+    /// <returns>How each shard was recovered, the ledger list's first.</returns>
     /// <exception cref="UnavailableException">A shard has a fault that needs an operator.</exception>
     public async Task<IReadOnlyList<KeyValuePair<ShardKey, ShardRecovery>>> StartAsync(CancellationToken cancellationToken)
     {
@@ -166,10 +166,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         RunUntilDrain(BackgroundWork.Change, stop => KeepAcceptorsAsync(
             _ports.Acceptors, _ports.Mending?.CopyNotes, _ports.Format is not null, _options, _ports.Entropy, _ports.Time,
             _parts.Logs.CreateLogger<Shard>(), stop));
-        _loops.Enqueue(Run(_directory, _drained.Token));
-        await _directory.Recovered.WaitAsync(cancellationToken);
+        _loops.Enqueue(Run(_ledgerList, _drained.Token));
+        await _ledgerList.Recovered.WaitAsync(cancellationToken);
         var sleep = await PrepareSleepAsync(cancellationToken);
-        var ledgers = LetsLedgersSleep ? Census.AlwaysAwake : await _directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
+        var ledgers = LetsLedgersSleep ? Census.AlwaysAwake : await _ledgerList.RunAsync(ListAllLedgers.Instance, cancellationToken);
         foreach (var info in ledgers.Where(ledger => !ledger.IsDeleted))
         {
             Open(info);
@@ -200,7 +200,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         // Marks the service as available, unless a drain has begun in the meantime.
         Interlocked.CompareExchange(ref _unavailable, null, _starting);
         RunUntilDrain(BackgroundWork.Sleep, stop => sleep?.RunAsync(_ports.Time, stop) ?? Task.CompletedTask);
-        if (_directory.Deletions.Count > 0)
+        if (_ledgerList.Deletions.Count > 0)
         {
             WakeDeletions();
         }
@@ -343,7 +343,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
             Forget(ledger.Shards[0]);
             if (ledger.Shards[0].IsDeposed)
             {
-                await _directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+                await _ledgerList.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             }
 
             return await OpenAsync(info);
@@ -363,7 +363,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
 
     /// <inheritdoc/>
     protected override Task<LedShard[]> ListLedAsync() =>
-        Task.FromResult(LedHere.Append(_directory).Select(shard => shard.Status).ToArray());
+        Task.FromResult(LedHere.Append(_ledgerList).Select(shard => shard.Status).ToArray());
 
     /// <inheritdoc/>
     protected override void ThrowIfUnavailable()
@@ -389,13 +389,12 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
         return damage.IsOfOneShard || (hasDamagedIndex && !isNeededForFencing && Census.Count > 1);
     }
 
-    // Checks that this process still leads the ledger directory. Without writes, a shard does not notice that another process has taken
-    // over.
+    // Checks that this process still leads the ledger list. Without writes, a shard does not notice that another process has taken over.
     private async Task<UnavailableException?> ConfirmLeadershipAsync()
     {
         try
         {
-            await _directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+            await _ledgerList.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             return null;
         }
         catch (UnavailableException e)

@@ -9,7 +9,7 @@ public abstract record ServiceRequest(string Kind)
     /// <summary>The ledger that the request concerns; null for all ledgers.</summary>
     public virtual LedgerName? About => null;
 
-    /// <summary>True if a client changes that ledger. The ledger directory accepts no such request.</summary>
+    /// <summary>True if a client changes that ledger. The ledger list accepts no such request.</summary>
     public virtual bool IsWrite => false;
 
     /// <summary>True if a read replica refuses the request, even if it seems to change nothing: the replica's copy may be stale.</summary>

@@ -2,19 +2,19 @@ using Synod.Engine.Ports;
 
 namespace Synod.Engine.Hosts;
 
-/// <content>Looks up ledgers and their deletions in this silo's copy of the ledger directory.</content>
+/// <content>Looks up ledgers and their deletions in this silo's copy of the ledger list.</content>
 internal sealed partial class SiloShards
 {
     /// <summary>
-    /// Returns the steps of ledger deletions that were recorded after a position in the ledger directory (the list of ledgers). It reads
-    /// this silo's copy of the directory, and returns null while the silo has none.
+    /// Returns the steps of ledger deletions that were recorded after a position in the ledger list. It reads this silo's copy of the
+    /// ledger list, and returns null while the silo has none.
     /// </summary>
     public DeletionSteps? DeletionsAfter(ulong position) =>
         FindFollowed(ShardKey.Directory)?.Standby.DeletionsAfter(position) ?? FindLeader(ShardKey.Directory)?.DeletionsAfter(position);
 
     /// <summary>
-    /// Looks up a ledger in this silo's copy of the ledger directory. Returns null if the ledger is not listed, or if the copy may be
-    /// more than a few seconds behind.
+    /// Looks up a ledger in this silo's copy of the ledger list. Returns null if the ledger is not listed, or if the copy may be more than
+    /// a few seconds behind.
     /// </summary>
     /// <remarks>
     /// An outdated copy is not used, because it may still list a deleted ledger. Normally stubs, which replace a deleted ledger's votes,

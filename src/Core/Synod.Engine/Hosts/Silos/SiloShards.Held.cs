@@ -6,11 +6,11 @@ namespace Synod.Engine.Hosts;
 /// </content>
 internal sealed partial class SiloShards
 {
-    // Both used only by the periodic check. _listedAt is the height of the ledger directory when its ledgers were last listed.
+    // Both used only by the periodic check. _listedAt is the height of the ledger list when its ledgers were last listed.
     private ulong? _listedAt;
     private Share? _share;
 
-    private ulong? DirectoryHeight => FindFollowed(ShardKey.Directory)?.Standby.Height ?? FindLed(ShardKey.Directory)?.Status.Height;
+    private ulong? LedgerListHeight => FindFollowed(ShardKey.Directory)?.Standby.Height ?? FindLed(ShardKey.Directory)?.Status.Height;
 
     /// <summary>Lists the shards that this silo should keep open, as a standby unless it leads them.</summary>
     private IEnumerable<ShardKey> ListHeld(Func<ShardKey, bool> isHeld)
@@ -24,21 +24,19 @@ internal sealed partial class SiloShards
         _ledgers = [];
         _listedAt = null;
         var followed = CopyUnderLock(() => _standbys.Keys).Where(isHeld).ToHashSet();
-        var basis = new ShareBasis(isHeld, _cluster.Layout, Ledgers: null, DirectoryHeight, Alarms!.Polls);
+        var basis = new ShareBasis(isHeld, _cluster.Layout, Ledgers: null, LedgerListHeight, Alarms!.Polls);
         if (ShareOf(basis, () => Census?.AlwaysAwake, Alarms.Armed) is not { } share)
         {
             return followed;
         }
 
-        // Also keep the standbys of ledgers that this silo's copy of the ledger directory does not list. That copy is outdated while a new
-        // standby of the directory catches up.
+        // Also keep the standbys of ledgers that this silo's copy of the ledger list does not have. That copy is outdated while a new
+        // standby of the ledger list catches up.
         return share.AlwaysAwake.Concat(share.Armed.Where(key => followed.Contains(key) || NeedsStandby(key)))
             .Concat(followed.Where(key => Find(key.Ledger) is null));
     }
 
-    /// <returns>
-    /// The shards assigned to this silo, cached or recomputed; null while the silo has no copy of the ledger directory.
-    /// </returns>
+    /// <returns>The shards assigned to this silo, cached or recomputed; null while the silo has no copy of the ledger list.</returns>
     private Share? ShareOf(ShareBasis basis, Func<IEnumerable<LedgerInfo>?> readAlwaysAwake, IEnumerable<LedgerName> armed)
     {
         if (_share?.Basis != basis)

@@ -102,8 +102,8 @@ internal sealed partial class SiloShards
         var hasOthers = _hasHeardOthers || _cluster.HasOthers;
         _hasHeardOthers = false;
 
-        // Skip the read of the acceptors if this silo's standby of the ledger directory is up to date, which shows that they respond. So in
-        // a healthy cluster only the directory's leader, which has no such standby, makes this read.
+        // Skip the read of the acceptors if this silo's standby of the ledger list is up to date, which shows that they respond. So in a
+        // healthy cluster only the ledger list's leader, which has no such standby, makes this read.
         var mustAsk = (hasOthers || _lacksMajority) && FindFollowed(ShardKey.Directory)?.Standby.HasJustCaughtUp != true;
         _lacksMajority = mustAsk && await _majority.FindProblemAsync(CancellationToken.None) is not null;
     }

@@ -23,7 +23,7 @@ internal sealed partial class SiloShards
     /// </summary>
     public AlarmWatch? Alarms => _parts.Alarms;
 
-    /// <summary>The summary of all ledgers, from this silo's copy of the ledger directory; null while the silo has no copy.</summary>
+    /// <summary>The summary of all ledgers, from this silo's copy of the ledger list; null while the silo has no copy.</summary>
     public LedgerCensus? Census => FindFollowed(ShardKey.Directory)?.Standby.Census ?? FindLed(ShardKey.Directory)?.Census;
 
     /// <summary>The standbys that are behind, without those of idle ledgers that were just reopened.</summary>
@@ -68,7 +68,7 @@ internal sealed partial class SiloShards
     }
 
     /// <summary>
-    /// Looks up a ledger in this silo's copy of the ledger directory; null if the ledger is not listed, or the silo has no copy.
+    /// Looks up a ledger in this silo's copy of the ledger list; null if the ledger is not listed, or the silo has no copy.
     /// </summary>
     public LedgerInfo? FindListed(LedgerName ledger) =>
         FindFollowed(ShardKey.Directory)?.Standby.FindListed(ledger) ?? FindLed(ShardKey.Directory)?.FindListed(ledger);

@@ -107,12 +107,12 @@ internal sealed partial class SiloShards : IDisposable
     /// </summary>
     public TimeSpan AheadOfClock => LedHere.Select(shard => shard.AheadOfClock).DefaultIfEmpty().MaxBy(ahead => ahead.Duration());
 
-    /// <summary>How many shards all ledgers have, as far as this silo has read the directory.</summary>
+    /// <summary>How many shards all ledgers have, as far as this silo has read the ledger list.</summary>
     public int Known => Census is { } census ? census.Count + census.Spread.Sum(ledger => ledger.Shards - 1) : 0;
 
     private TimeProvider Time => _parts.Ports.ProcessTime;
 
-    /// <summary>Returns a ledger's entry in the ledger directory; null if this silo has not read that entry yet.</summary>
+    /// <summary>Returns a ledger's entry in the ledger list; null if this silo has not read that entry yet.</summary>
     public LedgerInfo? Find(LedgerName ledger) => LedgersSleep ? FindListed(ledger) : _ledgers.GetValueOrDefault(ledger);
 
     /// <summary>
@@ -421,7 +421,7 @@ internal sealed partial class SiloShards : IDisposable
         await Task.WhenAll(left.Select(followed => followed.EndAsync()));
     }
 
-    // Refreshes the cached list of ledgers. Every silo leads or stands by for the ledger directory, so this needs no call to another silo.
+    // Refreshes the cached list of ledgers. Every silo leads or stands by for the ledger list, so this needs no call to another silo.
     private async Task ReadLedgersAsync()
     {
         ShardStandby? standby;
@@ -455,11 +455,11 @@ internal sealed partial class SiloShards : IDisposable
         }
         catch (UnavailableException)
         {
-            // The directory's leader is unavailable now. The next check reads the list again.
+            // The ledger list's leader is unavailable now. The next check reads the list again.
         }
 
         // Tells which of two lists of ledgers is newer, by counting their creations and deletion steps, a number that only grows. A new
-        // standby of the ledger directory starts with an older list, which must not replace a newer one.
+        // standby of the ledger list starts with an older list, which must not replace a newer one.
         static int ChangesIn(IEnumerable<LedgerInfo> ledgers) => ledgers.Sum(ledger => 1 + (ledger.Deletion?.Step ?? 0));
     }
 

@@ -18,8 +18,8 @@ internal sealed class ChangeRowLoop(AlarmWatch watch, SleepHost host)
     private bool _isPruneUnfinished;
 
     /// <summary>
-    /// True if this process should delete the old change rows (the records of which ledgers got blocks) now. The ledger directory's leader
-    /// does so each hour. After a failure it retries each minute, even if it is no longer the leader.
+    /// True if this process should delete the old change rows (the records of which ledgers got blocks) now. The ledger list's leader does
+    /// so each hour. After a failure it retries each minute, even if it is no longer the leader.
     /// </summary>
     public bool IsPruneDue => _isPruneUnfinished ? SincePrune >= RetryPause : SincePrune >= PrunePeriod && host.Leads(ShardKey.Directory);
 

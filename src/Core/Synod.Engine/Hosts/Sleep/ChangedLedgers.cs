@@ -5,7 +5,7 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// The ledgers that may have got a new block since a given time (docs/internals/sleeping.md, "Change rows"). It never includes the ledger
-/// directory, ledgers of several shards or consortium ledgers. It may include deleted ledgers.
+/// list, ledgers of several shards or consortium ledgers. It may include deleted ledgers.
 /// </summary>
 /// <param name="Awake">
 /// The ledgers that have a leader, or whose leader ended without falling asleep. The newest blocks that they recorded at their last sleep

@@ -3,8 +3,8 @@ using Synod.Engine.Ports;
 namespace Synod.Engine.Hosts;
 
 /// <summary>
-/// The calls that <see cref="SleepLoop"/> makes to the other silos of a cluster. In a large cluster, the leader of the ledger directory
-/// is the <i>poller</i>: it reads the stored wake-up times (alarms and timers) for all silos (docs/internals/sleeping.md, "One poller").
+/// The calls that <see cref="SleepLoop"/> makes to the other silos of a cluster. In a large cluster, the leader of the ledger list is the
+/// <i>poller</i>: it reads the stored wake-up times (alarms and timers) for all silos (docs/internals/sleeping.md, "One poller").
 /// </summary>
 public interface ISleepPeers
 {

@@ -8,13 +8,13 @@ namespace Synod.Engine.Hosts;
 /// Runs the sweep, which wakes every ledger once (docs/internals/sleeping.md, "The sweep"). Stored rows (alarms and timers) say when a
 /// sleeping ledger must be woken. After such rows are lost, after a recovery with data loss, or with a new signing key, a ledger may have
 /// work that no row announces. Waking the ledger writes its rows again. Between sweeps, this class runs the weekly
-/// <see cref="AlarmCheck"/>. Only the leader of the ledger directory takes these steps.
+/// <see cref="AlarmCheck"/>. Only the leader of the ledger list takes these steps.
 /// </summary>
 /// <param name="watch">Provides the sweep's progress record.</param>
-/// <param name="directory">The list of ledgers.</param>
+/// <param name="ledgerList">The list of ledgers.</param>
 /// <param name="visitAsync">Wakes a ledger by querying all its shards. It returns the reason for a failure, or null on success.</param>
 internal sealed class LedgerSweep(
-    AlarmWatch watch, IShard directory, Func<LedgerName, VisitShard, CancellationToken, Task<string?>> visitAsync)
+    AlarmWatch watch, IShard ledgerList, Func<LedgerName, VisitShard, CancellationToken, Task<string?>> visitAsync)
 {
     private const int LedgersPerSecond = 200;
 
@@ -52,7 +52,7 @@ internal sealed class LedgerSweep(
     /// <summary>
     /// Handles the next page of ledgers, either for the sweep that wakes every ledger once, or for the weekly check for lost rows.
     /// </summary>
-    /// <param name="signer">The key and the origin that sign the directory now.</param>
+    /// <param name="signer">The key and the origin that sign the ledger list now.</param>
     /// <param name="stop">Ends it at any point.</param>
     /// <returns>The time from the start of this step until the next step is due; null if there is nothing more to do now.</returns>
     public async Task<TimeSpan?> StepAsync(ShardSigner signer, CancellationToken stop)
@@ -214,8 +214,8 @@ internal sealed class LedgerSweep(
 
     private async Task<IReadOnlyList<LedgerInfo>> ListAsync(LedgerName? after, int limit, CancellationToken stop)
     {
-        await directory.RunAsync(ConfirmLeadership.Instance, stop);
-        return await directory.RunAsync(new ListLedgers(limit, after), stop);
+        await ledgerList.RunAsync(ConfirmLeadership.Instance, stop);
+        return await ledgerList.RunAsync(new ListLedgers(limit, after), stop);
     }
 
     /// <returns>The ledgers that have failed.</returns>

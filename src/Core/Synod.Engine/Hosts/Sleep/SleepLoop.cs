@@ -58,7 +58,7 @@ internal sealed partial class SleepLoop
         _host = host;
         _time = watch.Time;
         _failures = new RoundFailures(host.Log);
-        _sweep = new LedgerSweep(watch, host.Directory, TryVisitAsync);
+        _sweep = new LedgerSweep(watch, host.LedgerList, TryVisitAsync);
         _timers = new TimerPoll(watch, _queue, shard => IsPoller || host.Leads(shard));
         _wakings = new DueWakings(_queue, watch.Time, (due, stop) => TryServeAsync(ServeAsync(due, stop)));
         _changes = new ChangeRowLoop(watch, host);

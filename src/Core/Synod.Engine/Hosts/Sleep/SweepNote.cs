@@ -5,8 +5,8 @@ namespace Synod.Engine.Hosts;
 /// <summary>
 /// The stored progress record of the latest <see cref="LedgerSweep"/>, which wakes every ledger once (docs/reference/formats.md, "Alarms").
 /// </summary>
-/// <param name="Origin">The name of the ledger directory's log when the sweep began, which changes after a recovery with data loss.</param>
-/// <param name="Key">The public key that signed the ledger directory when the sweep began, in Base64.</param>
+/// <param name="Origin">The name of the ledger list's log when the sweep began, which changes after a recovery with data loss.</param>
+/// <param name="Key">The public key that signed the ledger list when the sweep began, in Base64.</param>
 internal sealed record SweepNote(string Origin, string Key)
 {
     public const string Name = "sweep";
@@ -68,7 +68,7 @@ internal sealed record SweepNote(string Origin, string Key)
 
     /// <summary>
     /// Returns the id of the signing key that all ledgers are known to use. That requires that a sweep has woken every ledger under that
-    /// key, and that the key still signs the ledger directory. Otherwise it returns null.
+    /// key, and that the key still signs the ledger list. Otherwise it returns null.
     /// </summary>
     public string? FindSweptKey(ShardSigner? signer) =>
         IsDone && signer is not null && IsOf(signer) ? $"{VerifierKey.For(signer.Origin, signer.Key).KeyId:x8}" : null;

@@ -31,8 +31,8 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
 
     async ValueTask<bool> ILedgerQuery<bool>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
-        // Two kinds of ledger cannot store the registration. The ledger directory (the list of ledgers) has no configuration entries, and a
-        // consortium ledger would share the entry with the other members.
+        // Two kinds of ledger cannot store the registration. The ledger list has no configuration entries, and a consortium ledger would
+        // share the entry with the other members.
         if (ledger.Info.Name == LedgerName.Directory || ledger.Info.Members is not null)
         {
             return false;

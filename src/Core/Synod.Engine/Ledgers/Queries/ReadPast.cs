@@ -24,7 +24,7 @@ public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)
     {
         if (ledger.Info.Name == LedgerName.Directory)
         {
-            // The ledger directory only lists the other ledgers, and has no accounts to read.
+            // The ledger list only names the other ledgers, and has no accounts to read.
             throw new LedgerNotFoundException(ledger.Info.Name.Value);
         }
 

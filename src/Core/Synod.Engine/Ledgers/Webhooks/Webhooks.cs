@@ -39,8 +39,7 @@ public sealed partial class Webhooks
     ];
 
     /// <summary>
-    /// Returns the ledgers whose first shard this process leads, whether or not they have a webhook. It queries the directory (the list of
-    /// ledgers).
+    /// Returns the ledgers whose first shard this process leads, whether or not they have a webhook. It queries the ledger list.
     /// </summary>
     public ValueTask<IReadOnlyList<LedgerName>> LedgersSentHereAsync(CancellationToken cancellationToken) =>
         ServiceAnswer.OfAsync<IReadOnlyList<LedgerName>>(async () =>

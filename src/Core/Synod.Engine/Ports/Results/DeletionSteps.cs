@@ -1,10 +1,10 @@
 namespace Synod.Engine.Ports;
 
-/// <summary>A page of ledger deletions, read from one process's state of the ledger directory (the list of ledgers).</summary>
-/// <param name="Origin">The name of the directory's log. Positions in logs with different names cannot be compared.</param>
-/// <param name="Size">How many entries the directory's chain has.</param>
+/// <summary>A page of ledger deletions, read from one process's state of the ledger list.</summary>
+/// <param name="Origin">The name of the ledger list's log. Positions in logs with different names cannot be compared.</param>
+/// <param name="Size">How many entries the ledger list's chain has.</param>
 /// <param name="Page">
-/// The deletions that have advanced since the requested position in the directory's chain, sorted by the position of their latest step.
+/// The deletions that have advanced since the requested position in the ledger list's chain, sorted by the position of their latest step.
 /// </param>
 public sealed record DeletionSteps(string Origin, ulong Size, IReadOnlyList<LedgerDeletion> Page)
 {

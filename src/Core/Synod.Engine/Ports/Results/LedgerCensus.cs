@@ -9,7 +9,7 @@ namespace Synod.Engine.Ports;
 /// The oldest ledger, not counting consortium ledgers and those whose purge (the destruction of their blocks) has begun; null for none.
 /// </param>
 /// <param name="Spread">The ledgers that have several shards or belong to a consortium, without the deleted ones.</param>
-/// <param name="Signer">The signing key and log name of the ledger directory (the list of ledgers); null before its first block.</param>
+/// <param name="Signer">The signing key and log name of the ledger list; null before its first block.</param>
 public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyList<LedgerInfo> Spread, ShardSigner? Signer)
 {
     /// <summary>
@@ -18,7 +18,7 @@ public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyLi
     /// </summary>
     public IEnumerable<LedgerInfo> AlwaysAwake => OldestOpen is { Shards: 1 } oldest ? Spread.Prepend(oldest) : Spread;
 
-    /// <summary>Computes the summary from the state of the ledger directory's shard.</summary>
+    /// <summary>Computes the summary from the state of the ledger list's shard.</summary>
     internal static LedgerCensus In(ShardState state) => new(
         state.Ledgers.Count - state.DeletedCount,
         OpenByAge(state).FirstOrDefault(),
@@ -27,7 +27,7 @@ public sealed record LedgerCensus(int Count, LedgerInfo? OldestOpen, IReadOnlyLi
 
     /// <summary>
     /// Returns the ledgers that qualify as <see cref="OldestOpen"/>, oldest first. The result is empty unless the state belongs to the
-    /// ledger directory (the list of ledgers).
+    /// ledger list.
     /// </summary>
     internal static IEnumerable<LedgerInfo> OpenByAge(ShardState state) =>
         state.LastingLedgersByAge.Select(entry => LedgerInfo.Of(entry, state));

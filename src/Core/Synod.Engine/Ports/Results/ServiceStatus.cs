@@ -177,7 +177,7 @@ public sealed record LedShard(
 
     /// <summary>
     /// Returns why no write is possible, if all shards of all ledgers refuse writes; null if any shard accepts writes or is still starting.
-    /// Deleted ledgers are ignored. If there are no ledgers, the shard of the ledger directory (the list of ledgers) is checked instead.
+    /// Deleted ledgers are ignored. If there are no ledgers, the shard of the ledger list is checked instead.
     /// </summary>
     public static UnavailableException? WhyNoWrites(IEnumerable<LedShard> shards)
     {

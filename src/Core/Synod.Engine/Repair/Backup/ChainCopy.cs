@@ -42,7 +42,7 @@ internal abstract class ChainCopy(ShardKey key)
     /// </summary>
     public IReadOnlyDictionary<int, ChainProgress> Needs => _needs;
 
-    /// <summary>The ledgers that this shard lists. It is empty unless the shard is the directory (the list of ledgers).</summary>
+    /// <summary>The ledgers that this shard lists. It is empty unless the shard is the ledger list.</summary>
     public IReadOnlyList<LedgerCreated> Ledgers => [.. State.Ledgers.Values, .. InDoubt?.Block.Entries.OfType<LedgerCreated>() ?? []];
 
     /// <summary>The state after the last chosen block.</summary>

@@ -22,8 +22,8 @@ internal sealed partial class ShardChain(
     // ShardOptions.SnapshotEveryEntries.
     private const int RowsPerEntry = 4;
 
-    // For the directory (the list of ledgers), the number of entries between snapshots also grows by one for this many ledgers. That is
-    // slower growth than RowsPerEntry gives, because each directory entry is usually a block of its own, which takes longer to replay.
+    // For the ledger list, the number of entries between snapshots also grows by one for this many ledgers. That is slower growth than
+    // RowsPerEntry gives, because each of its entries is usually a block of its own, which takes longer to replay.
     private const int LedgersPerEntry = 64;
 
     // Replaying one small block costs as much as many entries of a large block, so a snapshot is also due after a number of blocks. That

@@ -96,7 +96,7 @@ public sealed partial class ShardStandby
     /// <summary>The height of the newest block that was read.</summary>
     public ulong Height => Chain.Height;
 
-    /// <summary>The ledgers that exist. Meaningful only for the standby of the ledger directory.</summary>
+    /// <summary>The ledgers that exist. Meaningful only for the standby of the ledger list.</summary>
     public IReadOnlyList<LedgerInfo> Ledgers => Chain.Observe(LedgerInfo.ListedIn);
 
     /// <inheritdoc cref="Shard.Census"/>
@@ -380,8 +380,8 @@ public sealed partial class ShardStandby
     // A pushed block can be applied only together with its successor.
     private bool HasPushedPair(ulong height) => _heard.Contains(height) && _heard.Contains(height + 1);
 
-    // True if enough pushed blocks wait to wake the loop. For the ledger directory one block suffices, since the silo's list of ledgers
-    // must not lag.
+    // True if enough pushed blocks wait to wake the loop. For the ledger list one block suffices, since the silo's list of ledgers must not
+    // lag.
     private bool HasBatch(ulong first) => HasPushedPair(first)
         && (Key == ShardKey.Directory || _heard.Count > BatchBlocks || _heard.Bytes >= BatchBytes);
 
@@ -421,8 +421,8 @@ public sealed partial class ShardStandby
             }
 
             // Take the long pause only if no block is missing. The last block of a pushed group may still be waiting, since it cannot be
-            // applied before the next group arrives. The ledger directory never takes the long pause: every silo follows it, but only one
-            // gets its pushes.
+            // applied before the next group arrives. The ledger list never takes the long pause: every silo follows it, but only one gets
+            // its pushes.
             var lacksNone = _expectsGroups ? _heard.Heights.All(height => height == next) : pause == MaxPause && _heard.Count == 0;
             _isResting = lacksNone && _caughtUp is not null && Key != ShardKey.Directory;
             _awaited = next;

@@ -1,7 +1,7 @@
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// Finds a ledger, in any state, in the directory's shard; null if no ledger has that name. Leadership is not confirmed.
+/// Finds a ledger, in any state, in the ledger list's shard; null if no ledger has that name. Leadership is not confirmed.
 /// </summary>
 [WireName("find-ledger")]
 public sealed record FindLedger([Field(1)] LedgerName Name) : ShardOperation<LedgerInfo?>

@@ -1,7 +1,7 @@
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// Lists all ledgers, including deleted ones, ordered by name. Only the directory's shard has any. Leadership is not confirmed.
+/// Lists all ledgers, including deleted ones, ordered by name. Only the ledger list's shard has any. Leadership is not confirmed.
 /// </summary>
 [WireName("list-all-ledgers")]
 public sealed record ListAllLedgers : ShardOperation<IReadOnlyList<LedgerInfo>>

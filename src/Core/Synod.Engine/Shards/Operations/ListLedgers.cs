@@ -1,8 +1,8 @@
 namespace Synod.Engine.Shards;
 
 /// <summary>
-/// Lists ledgers from the ledger directory, sorted by name. The query reads local state, so for a strong read the caller must first confirm
-/// the leadership of the directory's shard.
+/// Lists ledgers from the ledger list, sorted by name. The query reads local state, so for a strong read the caller must first confirm the
+/// leadership of the ledger list's shard.
 /// </summary>
 /// <param name="Limit">At most this many.</param>
 /// <param name="After">Only names that come after this one; null for all.</param>
@@ -16,7 +16,7 @@ public sealed record ListLedgers(
     [Field(5)] LedgerState[]? States = null, [Field(6)] LedgerName[]? Among = null)
     : ShardOperation<IReadOnlyList<LedgerInfo>>
 {
-    // Waking a sleeping ledger needs the lock on the directory's state, so a search copies only this many names each time it takes the
+    // Waking a sleeping ledger needs the lock on the ledger list's state, so a search copies only this many names each time it takes the
     // lock.
     private const int NamesPerRead = 256;
 

@@ -191,8 +191,8 @@ internal sealed class CommandSender(
             await Task.Delay(left, time, cancellationToken);
         }
 
-        // A refusal from the ledger directory (the list of ledgers) is final in any case. So there is no need to have that shard write a
-        // block that proves the expiry has passed.
+        // A refusal from the ledger list is final in any case. So there is no need to have that shard write a block that proves the expiry
+        // has passed.
         if (shard.Key == ShardKey.Directory)
         {
             return;

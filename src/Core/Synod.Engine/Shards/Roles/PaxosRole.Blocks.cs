@@ -59,8 +59,8 @@ internal sealed partial class PaxosRole
         !pending.Draft.Stage.HasEnded && (confirmations.Exists(c => c.Time > _chain.State.HeadTimestamp) || MayBeContradicted(pending));
 
     // True if the block refuses a command, and the refusal could still turn out wrong. An acceptor that recovery did not reach may have a
-    // block with an earlier submission of that command (see MayHideBlock). This does not apply to the ledger directory (the list of
-    // ledgers), whose refusals are final in any case.
+    // block with an earlier submission of that command (see MayHideBlock). This does not apply to the ledger list, whose refusals are final
+    // in any case.
     private bool MayBeContradicted(PendingBlock pending) => _proposer.MayHideBlock && pending.HasRefusal && Key != ShardKey.Directory;
 
     // Executes the waiting commands. If the stored transactions that they refer to do not fit into memory, retries with fewer commands.

@@ -147,8 +147,8 @@ internal sealed partial class PaxosRole(LoadedShard shard, ShardParts parts, Sha
             await RecordErasuresAsync(cancellationToken);
         }
 
-        // The ledger directory (the list of ledgers) records a step of this ledger's deletion that this chain lacks: stopping the ledger's
-        // writes, or allowing them again. A restore can lose such a step after it was acknowledged, so write the step again.
+        // The ledger list records a step of this ledger's deletion that this chain lacks: stopping the ledger's writes, or allowing them
+        // again. A restore can lose such a step after it was acknowledged, so write the step again.
         if (_ports.Deletion is { IsDeleted: false } deletion && _chain.State.Stage.Step < deletion.Step)
         {
             var draft = _chain.State.Draft(Now(), _proposer.Self.Value);

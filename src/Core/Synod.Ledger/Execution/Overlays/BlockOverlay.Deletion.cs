@@ -14,7 +14,7 @@ internal sealed partial class BlockOverlay
     // Only those that the block changes.
     private ImmutableDictionary<LedgerName, LedgerDeletion> Deletions { get; set; } = ImmutableDictionary<LedgerName, LedgerDeletion>.Empty;
 
-    /// <summary>In the directory: a ledger's deletion after the block's entries.</summary>
+    /// <summary>In the ledger list: a ledger's deletion after the block's entries.</summary>
     public LedgerDeletion DeletionOf(LedgerName name) => Deletions.GetValueOrDefault(name) ?? state.DeletionOf(name);
 
     // Work that has begun is completed. So the first step of a closing passes, and a chart that shard 0 has taken.

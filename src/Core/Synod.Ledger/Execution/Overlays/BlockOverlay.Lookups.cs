@@ -75,7 +75,7 @@ internal sealed partial class BlockOverlay
     {
         if (state.Ledgers.TryGetValue(name, out var entry))
         {
-            return (entry, state.DirectoryBook.PositionOf(name));
+            return (entry, state.LedgerListBook.PositionOf(name));
         }
 
         return _ledgers.TryGetValue(name, out var ledger) ? ledger : null;

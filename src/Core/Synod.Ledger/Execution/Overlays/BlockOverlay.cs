@@ -54,7 +54,7 @@ internal sealed partial class BlockOverlay(
     /// <summary>True once the chain has its first entry.</summary>
     public bool IsOpen => Layout.Shards > 0;
 
-    public bool IsDirectory { get; } = state.Key.Ledger == LedgerName.Directory;
+    public bool IsLedgerList { get; } = state.Key.Ledger == LedgerName.Directory;
 
     /// <summary>The date before which the books are closed.</summary>
     public Closing Closing => _closing ?? state.Closing;
@@ -75,9 +75,9 @@ internal sealed partial class BlockOverlay(
     public Chart Chart { get; private set; } = state.Chart;
 
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
-    public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsDirectory && Pendings.Touched.Count == 0 && Holds.Touched.Count == 0
-        && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null && !Accounts.HasChanges
-        && !_changesSettings && _acceptors is null && Grants.AreUntouched && _limits is null && _ends is null;
+    public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsLedgerList && Pendings.Touched.Count == 0
+        && Holds.Touched.Count == 0 && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null
+        && !Accounts.HasChanges && !_changesSettings && _acceptors is null && Grants.AreUntouched && _limits is null && _ends is null;
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase()
@@ -342,7 +342,7 @@ internal sealed partial class BlockOverlay(
         target.Stage = ShardStage;
         foreach (var (entry, index) in _ledgers.Values)
         {
-            target.DirectoryBook.Add(entry, index);
+            target.LedgerListBook.Add(entry, index);
         }
 
         foreach (var deletion in Deletions.Values)

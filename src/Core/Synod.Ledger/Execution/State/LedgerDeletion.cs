@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Synod.Ledger;
 
-/// <summary>How far a ledger's deletion has come in the directory.</summary>
+/// <summary>How far a ledger's deletion has come in the ledger list.</summary>
 /// <param name="Name">The ledger.</param>
 /// <param name="State">Its state.</param>
 /// <param name="Step">The number of its newest step; 0 for none.</param>
 public sealed record LedgerDeletion(LedgerName Name, LedgerState State, int Step)
 {
-    /// <summary>The position of the newest step in the directory's tree.</summary>
+    /// <summary>The position of the newest step in the ledger list's tree.</summary>
     public ulong Position { get; init; }
 
     /// <summary>The author of the seal; none while the ledger is open, or if access control was off.</summary>
@@ -117,6 +117,6 @@ public readonly record struct ShardStage(LedgerState State, int Step)
     public static Refusal Sealed(LedgerName ledger) =>
         new(RefusalCode.LedgerSealed, $"The ledger '{ledger}' is sealed for deletion, and takes no new commands.");
 
-    /// <summary>True if a directory with this deletion has the shard's step. A consistent copy of a store needs that.</summary>
+    /// <summary>True if a ledger list with this deletion has the shard's step. A consistent copy of a store needs that.</summary>
     public bool IsCoveredBy(LedgerDeletion? deletion) => Step <= (deletion?.Step ?? 0);
 }

@@ -72,12 +72,12 @@ public sealed class ShardState
     public IReadOnlyCollection<Account> Accounts => AccountBook;
 
     /// <summary>
-    /// The ledgers that the directory lists, each with the set of acceptors that decides its first slots: the one that the directory had
+    /// The ledgers that the ledger list has, each with the set of acceptors that decides its first slots: the one that the ledger list had
     /// when it created the ledger. For a ledger created before the newest change, this is the second newest set: the slots of all older
     /// sets are settled in it.
     /// </summary>
     public IEnumerable<(LedgerCreated Entry, AcceptorSetId FirstSet)> LedgersWithSets =>
-        DirectoryBook.InOrder.Select(ledger => (ledger.Entry, FirstSetOf(ledger.Entry.Name)));
+        LedgerListBook.InOrder.Select(ledger => (ledger.Entry, FirstSetOf(ledger.Entry.Name)));
 
     /// <summary>The set that <see cref="LedgersWithSets"/> has for one of the <see cref="Ledgers"/>.</summary>
     public AcceptorSetId FirstSetOf(LedgerName ledger)
@@ -88,7 +88,7 @@ public sealed class ShardState
         }
 
         var newest = change.Entry.Set;
-        return DirectoryBook.PositionOf(ledger) > change.Position ? newest : newest with { Number = newest.Number - 1 };
+        return LedgerListBook.PositionOf(ledger) > change.Position ? newest : newest with { Number = newest.Number - 1 };
     }
 
     /// <summary>How many accounts there are.</summary>
@@ -143,25 +143,25 @@ public sealed class ShardState
     public Timestamp? NextExpiryAfter(Timestamp time) => Earlier(PendingBook.NextExpiryAfter(time), GrantBook.NextExpiryAfter(time));
 
     /// <summary>The ledgers that exist, by name. Empty in every shard but <see cref="ShardKey.Directory"/>.</summary>
-    public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => DirectoryBook.Ledgers;
+    public IReadOnlyDictionary<LedgerName, LedgerCreated> Ledgers => LedgerListBook.Ledgers;
 
     /// <summary>The names of the <see cref="Ledgers"/> in ordinal order, without those before a text.</summary>
-    public IEnumerable<string> LedgerNamesFrom(string first) => DirectoryBook.NamesFrom(first);
+    public IEnumerable<string> LedgerNamesFrom(string first) => LedgerListBook.NamesFrom(first);
 
     /// <summary>As <see cref="LedgerNamesFrom(string)"/>, but only the ledgers in one of the states of a deletion.</summary>
-    public IEnumerable<string> LedgerNamesFrom(string first, LedgerState state) => DirectoryBook.NamesFrom(first, state);
+    public IEnumerable<string> LedgerNamesFrom(string first, LedgerState state) => LedgerListBook.NamesFrom(first, state);
 
     /// <summary>The <see cref="Ledgers"/> in the order of their creation.</summary>
-    public IReadOnlyList<LedgerCreated> LedgersByAge => DirectoryBook.ByAge;
+    public IReadOnlyList<LedgerCreated> LedgersByAge => LedgerListBook.ByAge;
 
     /// <summary>As <see cref="LedgersByAge"/>, without those of a consortium and those whose purge has begun.</summary>
-    public IEnumerable<LedgerCreated> LastingLedgersByAge => DirectoryBook.LastingByAge;
+    public IEnumerable<LedgerCreated> LastingLedgersByAge => LedgerListBook.LastingByAge;
 
     /// <summary>How many of the <see cref="Ledgers"/> have a tombstone.</summary>
-    public int DeletedCount => DirectoryBook.DeletedCount;
+    public int DeletedCount => LedgerListBook.DeletedCount;
 
     /// <summary>Those of the <see cref="Ledgers"/> that have several shards or belong to a consortium, and have no tombstone.</summary>
-    public IReadOnlyList<LedgerCreated> SpreadLedgers => DirectoryBook.Spread;
+    public IReadOnlyList<LedgerCreated> SpreadLedgers => LedgerListBook.Spread;
 
     /// <summary>The date before which the books are closed.</summary>
     public Closing Closing { get; internal set; }
@@ -194,15 +194,15 @@ public sealed class ShardState
 
     internal LimitBook LimitBook { get; } = new();
 
-    internal DirectoryBook DirectoryBook { get; private init; } = new();
+    internal LedgerListBook LedgerListBook { get; private init; } = new();
 
     internal MerkleFrontier Frontier => _frontier;
 
-    /// <summary>In the directory: a ledger's deletion, at step 0 if it was never sealed.</summary>
+    /// <summary>In the ledger list: a ledger's deletion, at step 0 if it was never sealed.</summary>
     public LedgerDeletion DeletionOf(LedgerName name) => Deletions.GetValueOrDefault(name) ?? new(name, LedgerState.Open, 0);
 
     /// <summary>The <see cref="Deletions"/> whose newest step is after a position of the tree, in the order of those steps.</summary>
-    public IEnumerable<LedgerDeletion> DeletionsAfter(ulong position) => DirectoryBook.DeletionsAfter(position);
+    public IEnumerable<LedgerDeletion> DeletionsAfter(ulong position) => LedgerListBook.DeletionsAfter(position);
 
     /// <summary>Finds an account.</summary>
     public bool TryGetAccount(AccountId id, [NotNullWhen(true)] out Account? account) => AccountBook.TryGet(id, out account);
@@ -372,7 +372,7 @@ public sealed class ShardState
         SettingBook = SettingBook,
         Stage = Stage,
         Deletions = Deletions,
-        DirectoryBook = DirectoryBook,
+        LedgerListBook = LedgerListBook,
     };
 
     /// <summary>Applies a draft to this state.</summary>
@@ -402,7 +402,7 @@ public sealed class ShardState
     /// <summary>Sets the newest step of a listed ledger's deletion.</summary>
     internal void SetDeletion(LedgerDeletion deletion)
     {
-        DirectoryBook.Replace(DeletionOf(deletion.Name), deletion);
+        LedgerListBook.Replace(DeletionOf(deletion.Name), deletion);
         Deletions = Deletions.SetItem(deletion.Name, deletion);
     }
 

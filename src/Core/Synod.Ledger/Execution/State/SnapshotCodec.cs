@@ -420,7 +420,7 @@ public static partial class SnapshotCodec
             }
 
             before = position;
-            state.DirectoryBook.Add(ledger, position);
+            state.LedgerListBook.Add(ledger, position);
         }
 
         if (version == WithMarkedIds && !state.Ledgers.Values.Any(ledger => ledger.MarksEventIds))

@@ -25,7 +25,7 @@ public sealed class StateCopy
         _notes = [.. state.GrantBook.Notes.CountingAt(Head.Timestamp)];
         _limits = [.. state.LimitBook.ByPlace];
         Ends = state.LimitBook.Ends;
-        Ledgers = [.. state.DirectoryBook.InOrder];
+        Ledgers = [.. state.LedgerListBook.InOrder];
         Holds = [.. state.Holds];
         Closing = state.Closing;
         Settings = state.SettingBook;

@@ -148,7 +148,7 @@ internal sealed class PrefixWatch
     private bool IsPastPrefix(string name) =>
         string.CompareOrdinal(name, _subscription.Prefix) > 0 && !name.StartsWith(_subscription.Prefix, StringComparison.Ordinal);
 
-    // No list of heads has a purged ledger. The directory's chain has its tombstone.
+    // No list of heads has a purged ledger. The ledger list's chain has its tombstone.
     private async Task ReadTombstonesAsync(ulong height, CancellationToken stop)
     {
         if (height <= _directoryHeight)

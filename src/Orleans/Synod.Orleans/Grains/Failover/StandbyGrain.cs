@@ -88,9 +88,9 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
         {
             _lastPushed = (accept.Slot, accept.Ballot);
 
-            // Blocks are usually held back and pushed in groups. Two cases need a push at once. A standby that has declined pushes,
-            // because its own acceptor supplies the blocks, gets a single block so that it can decline again. The standby of the ledger
-            // directory must not lag.
+            // Blocks are usually held back and pushed in groups. Two cases need a push at once. A standby that has declined pushes, because
+            // its own acceptor supplies the blocks, gets a single block so that it can decline again. The standby of the ledger list must
+            // not lag.
             var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory;
             Groups.Add(accept.Slot.Number, accept.Value, mayWait);
         }

@@ -15,7 +15,7 @@ internal sealed class ClusterLedgers(
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
     private readonly SiloAliases _aliases = new(parts.Ports.Signer);
     private readonly SiloTimes _times = new(places);
-    private readonly RemoteShard _directory = new(grains, places, ShardKey.Directory, parts.Options, log);
+    private readonly RemoteShard _ledgerList = new(grains, places, ShardKey.Directory, parts.Options, log);
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -54,7 +54,7 @@ internal sealed class ClusterLedgers(
 
     protected override ICheckpointSigner Signer => parts.Ports.Signer;
 
-    protected internal override IShard Directory => _directory;
+    protected internal override IShard LedgerList => _ledgerList;
 
     protected override IEnumerable<Shard> LedHere => shards.LedHere;
 
@@ -64,14 +64,14 @@ internal sealed class ClusterLedgers(
 
     protected override LedgerCensus? Census => shards.Census;
 
-    protected override LedgerShards DirectoryShards =>
-        new(new LedgerInfo(LedgerName.Directory, 1, default), [_directory], parts.Options, parts.Ports.Time);
+    protected override LedgerShards LedgerListShards =>
+        new(new LedgerInfo(LedgerName.Directory, 1, default), [_ledgerList], parts.Options, parts.Ports.Time);
 
     protected override DeletionPorts DeletionPorts => parts.DeletionPorts;
 
     protected override LedgerShards? FindOpen(LedgerName name) => _open.GetValueOrDefault(name)?.Use();
 
-    // Looks up a ledger in this silo's copy of the ledger directory (the list of ledgers), which may lack a recent deletion.
+    // Looks up a ledger in this silo's copy of the ledger list, which may lack a recent deletion.
     protected override LedgerInfo? FindInCopy(LedgerName name) => shards.FindInCurrentCopy(name);
 
     protected internal override Task<LedgerShards> OpenAsync(LedgerInfo info)

@@ -180,13 +180,13 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    // Asks the leader of the ledger directory about a ledger that may have been created or deleted a moment ago. Its leadership is
-    // confirmed first, since a deposed leader may have missed that change.
+    // Asks the leader of the ledger list about a ledger that may have been created or deleted a moment ago. Its leadership is confirmed
+    // first, since a deposed leader may have missed that change.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var directory = new RemoteShard(grains, places, ShardKey.Directory, options, _log);
-        await directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
-        return await directory.RunAsync(new FindLedger(ledger), cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
+        var ledgerList = new RemoteShard(grains, places, ShardKey.Directory, options, _log);
+        await ledgerList.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await ledgerList.RunAsync(new FindLedger(ledger), cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
 
     /// <summary>Returns all shards of the ledger: the local object for this shard, and a proxy for each other one.</summary>
@@ -220,8 +220,8 @@ internal sealed partial class ShardGrain(
     }
 
     /// <summary>
-    /// Runs an operation on the shard. If the shard has written its final block, the ledger is being deleted. The ledger directory is then
-    /// asked whether the deletion is complete, and if so the operation is refused.
+    /// Runs an operation on the shard. If the shard has written its final block, the ledger is being deleted. The ledger list is then asked
+    /// whether the deletion is complete, and if so the operation is refused.
     /// </summary>
     private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
     {

@@ -1,9 +1,9 @@
 namespace Synod.Grains;
 
 /// <summary>
-/// Sends and serves the calls between the silos and the <i>poller</i>. In a cluster of more than five silos, the leader of the ledger
-/// directory is the poller. It reads all alarms (the stored rows that say when to wake a ledger) and asks all silos for their status once,
-/// so that not every silo has to.
+/// Sends and serves the calls between the silos and the <i>poller</i>. In a cluster of more than five silos, the leader of the ledger list
+/// is the poller. It reads all alarms (the stored rows that say when to wake a ledger) and asks all silos for their status once, so that
+/// not every silo has to.
 /// </summary>
 internal sealed class ClusterPoller(IGrainFactory grains, LedgerSilos silos, ShardLocations places) : ISleepPeers
 {

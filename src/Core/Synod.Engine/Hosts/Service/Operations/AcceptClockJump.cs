@@ -17,7 +17,7 @@ public sealed record AcceptClockJump() : Operation<TimeSpan>("accept-clock")
         // it, all shards of that process trust the clock, and the size of the jump could no longer be measured.
         var ledgers = await service.ListAwakeAsync(cancellationToken);
         var read = await Task.WhenAll(ledgers.Where(one => !one.IsDeleted).Select(ReadClocksAsync)).WaitAsync(cancellationToken);
-        var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(service.Directory)).ToArray();
+        var clocks = read.SelectMany(shards => shards).Prepend(await ReadClockAsync(service.LedgerList)).ToArray();
         var steps = await Task.WhenAll(clocks.Select(clock => clock.Shard.RunAsync(AcceptClock.Instance, cancellationToken).AsTask()));
         return clocks.Select(clock => clock.Behind).Where(behind => behind > ShardClock.Tolerance).Concat(steps).Max();
 

@@ -28,7 +28,7 @@ public sealed record CreateAndOpenLedger(CreateLedger Command) : LedgerWrite<Led
 
     private async Task<LedgerCreation> CreateAndOpenAsync(LedgerService service, CreateLedger command)
     {
-        var results = await service.Directory.SubmitAsync([command], default, CancellationToken.None);
+        var results = await service.LedgerList.SubmitAsync([command], default, CancellationToken.None);
         if (results[0] is not CommandResult.Done)
         {
             return new LedgerCreation(null, results[0]);
@@ -36,7 +36,7 @@ public sealed record CreateAndOpenLedger(CreateLedger Command) : LedgerWrite<Led
 
         try
         {
-            var info = await ReadCreatedAsync(service.Directory);
+            var info = await ReadCreatedAsync(service.LedgerList);
             if (!info.IsDeleted)
             {
                 await service.OpenAsync(info);
@@ -50,17 +50,17 @@ public sealed record CreateAndOpenLedger(CreateLedger Command) : LedgerWrite<Led
         }
     }
 
-    // Since the write, the directory's shard may have moved to a former leader that does not have the new ledger yet. That leader catches
+    // Since the write, the ledger list's shard may have moved to a former leader that does not have the new ledger yet. That leader catches
     // up only when it is asked to confirm its leadership.
-    private async ValueTask<LedgerInfo> ReadCreatedAsync(IShard directory)
+    private async ValueTask<LedgerInfo> ReadCreatedAsync(IShard ledgerList)
     {
-        if (await directory.RunAsync(new FindLedger(Ledger), CancellationToken.None) is { } listed)
+        if (await ledgerList.RunAsync(new FindLedger(Ledger), CancellationToken.None) is { } listed)
         {
             return listed;
         }
 
-        await directory.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
-        return await directory.RunAsync(new FindLedger(Ledger), CancellationToken.None)
+        await ledgerList.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
+        return await ledgerList.RunAsync(new FindLedger(Ledger), CancellationToken.None)
             ?? throw new UnavailableException(UnavailableReason.Starting, "The list of ledgers does not have it yet.");
     }
 }

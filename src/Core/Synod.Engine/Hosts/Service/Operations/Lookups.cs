@@ -8,15 +8,15 @@ public sealed record SearchLedgers(ListLedgers Query) : Operation<IReadOnlyList<
 {
     internal override async ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(LedgerService service, CancellationToken cancellationToken)
     {
-        await service.Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
-        var found = await service.Directory.RunAsync(Query, cancellationToken);
+        await service.LedgerList.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        var found = await service.LedgerList.RunAsync(Query, cancellationToken);
         if (Query.States is not null || service.Kept is not { Count: > 0 } kept)
         {
             return found;
         }
 
         var ofKept = Query with { States = ListLedgers.AllStates, Among = [.. kept.Intersect(Query.Among ?? kept)] };
-        return found.UnionBy(await service.Directory.RunAsync(ofKept, cancellationToken), one => one.Name)
+        return found.UnionBy(await service.LedgerList.RunAsync(ofKept, cancellationToken), one => one.Name)
             .OrderBy(one => one.Name.Value, StringComparer.Ordinal).Take(Query.Limit).ToArray();
     }
 }
@@ -26,8 +26,8 @@ internal sealed record ListEveryLedger() : Operation<IReadOnlyList<LedgerInfo>>(
 {
     internal override async ValueTask<IReadOnlyList<LedgerInfo>> ExecuteAsync(LedgerService service, CancellationToken cancellationToken)
     {
-        await service.Directory.RunAsync(ConfirmLeadership.Instance, cancellationToken);
-        return await service.Directory.RunAsync(ListAllLedgers.Instance, cancellationToken);
+        await service.LedgerList.RunAsync(ConfirmLeadership.Instance, cancellationToken);
+        return await service.LedgerList.RunAsync(ListAllLedgers.Instance, cancellationToken);
     }
 }
 

@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
-/// <summary>The ledgers that the directory shard has created, with the positions of their entries.</summary>
+/// <summary>The ledgers that the ledger list's shard has created, with the positions of their entries.</summary>
 /// <remarks>Its other lists spare readers a pass over all ledgers. They are derived, and no snapshot has them.</remarks>
-internal sealed class DirectoryBook
+internal sealed class LedgerListBook
 {
     private readonly Dictionary<LedgerName, LedgerCreated> _ledgers = [];
     private readonly Dictionary<LedgerName, ulong> _positions = [];
@@ -12,7 +12,7 @@ internal sealed class DirectoryBook
     private readonly SortedSet<(ulong Position, LedgerDeletion? Deletion)> _steps =
         new(Comparer<(ulong Position, LedgerDeletion? Deletion)>.Create((one, other) => one.Position.CompareTo(other.Position)));
 
-    // Sorted at the first use, since most readers of a directory never list it by name.
+    // Sorted at the first use, since most readers of the ledger list never need it in the order of names.
     private SortedSet<string>? _names;
 
     // All older ledgers are lost to LastingByAge permanently.
