@@ -30,7 +30,7 @@ public sealed partial class LedgerShards
         var calls = Enumerable.Repeat(Task.CompletedTask, shards.Count).ToArray();
         foreach (var (shard, numbers) in batch.Parts())
         {
-            calls[shard] = group.RunAsync(numbers, () => SubmitToAsync(shards[shard], batch.Transactions, numbers, group));
+            calls[shard] = group.RunAsync(numbers, () => SubmitGatheredToAsync(shards[shard], batch.Transactions, numbers, group));
         }
 
         await Task.WhenAll(
@@ -62,7 +62,7 @@ public sealed partial class LedgerShards
         return null;
     }
 
-    private async Task SubmitToAsync(IShard shard, TransactionBatch payments, int[] numbers, PaymentGroup group)
+    private async Task SubmitGatheredToAsync(IShard shard, TransactionBatch payments, int[] numbers, PaymentGroup group)
     {
         var results = await shard.SubmitAsync(payments.Select(numbers), group.SubmitOptionsFor(numbers), CancellationToken.None);
         foreach (var (number, result) in numbers.Zip(results))

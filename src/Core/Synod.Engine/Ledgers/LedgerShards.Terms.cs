@@ -43,8 +43,8 @@ public sealed partial class LedgerShards
 
     private ValueTask<IReadOnlyList<CommandResult>> SubmitInOneTermAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken) => commands is TransactionBatch transactions
-        ? SubmitBatchAsync(transactions, cancellationToken)
-        : RouteAndSubmitAsync(commands, cancellationToken);
+        ? SubmitColumnsAsync(transactions, cancellationToken)
+        : SubmitObjectsAsync(commands, cancellationToken);
 
     /// <summary>
     /// Returns the indexes of the commands to resend: those that failed because the reservation of their ids had become void (the id

@@ -8,6 +8,10 @@ namespace Synod.Engine.Ledgers;
 /// shards, and runs a two-phase commit for transactions with accounts on several shards (docs/internals/cross-shard.md). If the ledger has
 /// only one shard, commands go straight to that shard.
 /// </summary>
+/// <remarks>
+/// With several shards there are two algorithms. The methods for <i>columns</i> route a <see cref="TransactionBatch"/> without an object
+/// for each transaction. Those for <i>objects</i> route any <see cref="Command"/>, and are the fallback of the first.
+/// </remarks>
 /// <param name="info">The ledger.</param>
 /// <param name="shards">Its shards, in the order of their numbers.</param>
 /// <param name="options">The timeouts.</param>
@@ -83,17 +87,17 @@ public sealed partial class LedgerShards(
         }
     }
 
-    private async ValueTask<IReadOnlyList<CommandResult>> SubmitBatchAsync(
+    private async ValueTask<IReadOnlyList<CommandResult>> SubmitColumnsAsync(
         TransactionBatch transactions, CancellationToken cancellationToken)
     {
         var start = time.GetTimestamp();
-        var (results, overtaken) = await RunBatchAsync(transactions, checksFirst: false, cancellationToken);
+        var (results, overtaken) = await RunColumnsAsync(transactions, checksFirst: false, cancellationToken);
         return overtaken.Count > 0 ? await RunOvertakenAsync(transactions, [.. results], overtaken, start, cancellationToken) : results;
     }
 
     // Executes a batch in its columnar form. It falls back to routing each command separately if a transaction depends on balances,
     // replaces a pending transaction, or has an id that conflicts with another shard's.
-    private async ValueTask<(IReadOnlyList<CommandResult> Results, IReadOnlyList<int> Overtaken)> RunBatchAsync(
+    private async ValueTask<(IReadOnlyList<CommandResult> Results, IReadOnlyList<int> Overtaken)> RunColumnsAsync(
         TransactionBatch transactions, bool checksFirst, CancellationToken cancellationToken)
     {
         var batch = RoutedBatch.TryRoute(transactions, info.Layout);
@@ -103,28 +107,29 @@ public sealed partial class LedgerShards(
         {
             Command[] commands = [.. transactions];
             ThrowIfMalformed(commands);
-            return await RunAsync(commands, cancellationToken);
+            return await RunObjectsAsync(commands, cancellationToken);
         }
 
-        await RunAsync(batch, across, ids, results).WaitAsync(cancellationToken);
+        await RunRoutedColumnsAsync(batch, across, ids, results).WaitAsync(cancellationToken);
         var mayBeOvertaken = batch.HasAcross && results.HasRefusals;
         return (results, mayBeOvertaken ? BatchOrder.FindOvertaken(transactions, results, batch.IsAcross, ReferencedAccounts.Unknown) : []);
     }
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
     // up.
-    private async Task RunAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
+    private async Task RunRoutedColumnsAsync(RoutedBatch batch, CrossShardBatch? across, ClaimedIds ids, CommandResults results)
     {
         var firstRound = across?.FirstRound ?? Task.CompletedTask;
         await Task.WhenAll(
         [
-            .. batch.Parts().Select(part => SubmitToAsync(shards[part.Shard], batch, part.Numbers, ids.SubmitOptions, results, firstRound)),
+            .. batch.Parts().Select(part =>
+                SubmitColumnsToAsync(shards[part.Shard], batch, part.Numbers, ids.SubmitOptions, results, firstRound)),
             across?.RunAsync(ids.SubmitOptions) ?? Task.CompletedTask,
         ]);
         await ids.ReleaseAsync(results);
     }
 
-    private async Task SubmitToAsync(
+    private async Task SubmitColumnsToAsync(
         IShard shard, RoutedBatch batch, int[] numbers, SubmitOptions submitOptions, CommandResults results, Task firstRound)
     {
         var answers = await shard.SubmitAsync(batch.Transactions.Select(numbers), submitOptions, CancellationToken.None);
@@ -162,13 +167,13 @@ public sealed partial class LedgerShards(
         }
     }
 
-    private async ValueTask<IReadOnlyList<CommandResult>> RouteAndSubmitAsync(
+    private async ValueTask<IReadOnlyList<CommandResult>> SubmitObjectsAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         // Checked before any transaction id is reserved: a malformed command cannot be routed, and a shard's exception would come too late.
         ThrowIfMalformed(commands);
         var start = time.GetTimestamp();
-        var (results, overtaken) = await RunAsync(commands, cancellationToken);
+        var (results, overtaken) = await RunObjectsAsync(commands, cancellationToken);
         return await RunOvertakenAsync(commands, results, overtaken, start, cancellationToken);
     }
 
@@ -185,8 +190,8 @@ public sealed partial class LedgerShards(
             while (overtaken.Count > 0 && time.GetElapsedTime(start) < options.SubmitTimeout)
             {
                 var (again, still) = commands is TransactionBatch batch
-                    ? await RunBatchAsync(batch.Select([.. overtaken]), checksFirst: true, cancellationToken)
-                    : await RunAsync([.. overtaken.Select(i => commands[i])], cancellationToken);
+                    ? await RunColumnsAsync(batch.Select([.. overtaken]), checksFirst: true, cancellationToken)
+                    : await RunObjectsAsync([.. overtaken.Select(i => commands[i])], cancellationToken);
                 for (var i = 0; i < again.Count; i++)
                 {
                     results[overtaken[i]] = again[i];
@@ -215,7 +220,7 @@ public sealed partial class LedgerShards(
 
     /// <summary>Executes commands concurrently.</summary>
     /// <returns>The result of each command, and the indexes of the refused ones that <see cref="BatchOrder"/> says to retry.</returns>
-    private async Task<(CommandResult[] Results, IReadOnlyList<int> Overtaken)> RunAsync(
+    private async Task<(CommandResult[] Results, IReadOnlyList<int> Overtaken)> RunObjectsAsync(
         IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
         var (routes, ids) = await _router.RouteAsync(commands, cancellationToken);
@@ -237,7 +242,7 @@ public sealed partial class LedgerShards(
         }
 
         var hasWaited = new bool[commands.Count];
-        var results = await RunAsync(commands, routes, ids, across, steps, hasWaited).WaitAsync(cancellationToken);
+        var results = await RunRoutedObjectsAsync(commands, routes, ids, across, steps, hasWaited).WaitAsync(cancellationToken);
         return (results, await FindOvertakenAsync(commands, results, i => across.ContainsKey(i) || hasWaited[i], cancellationToken));
     }
 
@@ -257,7 +262,7 @@ public sealed partial class LedgerShards(
 
     // Takes no cancellation token, because the reservation of the transaction ids (their claim) must be released even if the caller gives
     // up.
-    private async Task<CommandResult[]> RunAsync(
+    private async Task<CommandResult[]> RunRoutedObjectsAsync(
         IReadOnlyList<Command> commands, IReadOnlyList<Route> routes, ClaimedIds? ids,
         IReadOnlyDictionary<int, CrossShardTransaction> across, StepSender steps, bool[] hasWaited)
     {
@@ -277,7 +282,8 @@ public sealed partial class LedgerShards(
 
         await Task.WhenAll(Enumerable.Range(0, shards.Count)
             .Where(shard => routed[shard] is not null)
-            .Select(shard => SubmitToAsync(shards[shard], routed[shard]!, commands, ids?.SubmitOptions ?? default, results, hasWaited))
+            .Select(shard =>
+                SubmitObjectsToAsync(shards[shard], routed[shard]!, commands, ids?.SubmitOptions ?? default, results, hasWaited))
             .Append(RunAcrossAsync(commands, across, steps, results)));
         if (ids is not null)
         {
@@ -289,7 +295,7 @@ public sealed partial class LedgerShards(
 
     // Sets hasWaited for each command that a prepared leg has blocked, or that turns out to span shards. Such a command loses its place in
     // the order of its shard.
-    private async Task SubmitToAsync(
+    private async Task SubmitObjectsToAsync(
         IShard shard, List<int> indexes, IReadOnlyList<Command> commands, SubmitOptions submitOptions, CommandResult[] results,
         bool[] hasWaited)
     {
