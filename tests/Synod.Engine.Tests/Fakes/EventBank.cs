@@ -51,9 +51,9 @@ internal sealed class EventBank : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _machine.DisposeAsync();
 
-    private async Task NoteAsync(object question)
+    private async Task NoteAsync(object query)
     {
-        if (question is ReadShardEvents read)
+        if (query is ReadShardEvents read)
         {
             Reads.Add(read);
             await BeforeRead(read);

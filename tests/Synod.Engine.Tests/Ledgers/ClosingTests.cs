@@ -36,8 +36,8 @@ public class ClosingTests
         await using var bank = await StartAsync();
         var prove = new ProveClosedBalance(On(0, 0), Timestamp.From(bank.Time.GetUtcNow()), MayState: true);
         await bank.Ledger.CloseBooksAsync(prove.Before, default);
-        bank.Shards[0].BeforeOperation = question =>
-            question is FindEntryReceipt ? throw new UnavailableException(UnavailableReason.NoQuorum, "Gone.") : Task.CompletedTask;
+        bank.Shards[0].BeforeOperation = query =>
+            query is FindEntryReceipt ? throw new UnavailableException(UnavailableReason.NoQuorum, "Gone.") : Task.CompletedTask;
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(async () => await bank.Ledger.RunAsync(prove, default));
 

@@ -20,12 +20,12 @@ public class EventMergeTests
             ids.AddRange(await bank.PayOnAsync(random.Next(Shards)));
         }
 
-        var question = Posted with { Limit = limit };
+        var query = Posted with { Limit = limit };
         foreach (var expected in ids.Chunk(limit).Append([]))
         {
-            var page = await bank.Ledger.RunAsync(question, default);
+            var page = await bank.Ledger.RunAsync(query, default);
             Assert.Equal(expected, EventBank.IdsOf(page));
-            question = question with { From = page.Next };
+            query = query with { From = page.Next };
         }
     }
 

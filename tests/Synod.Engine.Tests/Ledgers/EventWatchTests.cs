@@ -59,18 +59,18 @@ public class EventWatchTests
     {
         await using var bank = await EventBank.StartAsync(1);
         var (other, gate) = (WaitAsync(bank, "a"), new TaskCompletionSource());
-        var question = new ReadEvents(new EventFilter("b", EventKinds.All), null, 10);
-        var empty = await bank.Ledger.RunAsync(question, default);
+        var query = new ReadEvents(new EventFilter("b", EventKinds.All), null, 10);
+        var empty = await bank.Ledger.RunAsync(query, default);
         bank.BeforeRead = _ => isDuring ? gate.Task : Task.CompletedTask;
         var ids = await bank.PayAsync("world", "b");
         await Simulated.RunUntilIdleAsync();
 
-        var waiting = bank.Ledger.RunAsync(new AwaitEvents(question.Filter, empty, Hour), default).AsTask();
+        var waiting = bank.Ledger.RunAsync(new AwaitEvents(query.Filter, empty, Hour), default).AsTask();
         gate.SetResult();
         await Simulated.RunUntilIdleAsync();
 
         Assert.Equal((true, false), (waiting.IsCompleted, other.IsCompleted));
-        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.RunAsync(question with { From = await waiting }, default)));
+        Assert.Equal(ids, EventBank.IdsOf(await bank.Ledger.RunAsync(query with { From = await waiting }, default)));
     }
 
     [Theory]

@@ -42,8 +42,8 @@ public class PeriodTests
                 await CheckJournalAsync(server, plain, period, expected, limit: 1 + (7 * round));
 
                 var sum = expected[(seed + (5 * round)) % expected.Length];
-                var question = new ReadStatement(AccountId.Parse(sum.Group), null, 1, Dates: period);
-                var totals = (await server.RunAsync(Machine.Bank, question, default))!.Period!;
+                var query = new ReadStatement(AccountId.Parse(sum.Group), null, 1, Dates: period);
+                var totals = (await server.RunAsync(Machine.Bank, query, default))!.Period!;
                 Assert.Equal(
                     (sum.Opening, sum.Debits, sum.Credits, sum.Closing),
                     (totals.Opening.Balance(NormalSide.Credit), totals.Debits, totals.Credits, totals.Closing.Balance(NormalSide.Credit)));

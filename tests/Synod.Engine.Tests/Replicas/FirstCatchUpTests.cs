@@ -257,7 +257,7 @@ public sealed class FirstCatchUpTests : IAsyncDisposable
 
         private ShardHeights? Show(ShardHeights heads) => ListsHeads ? heads with { Sleeps = Sleeps } : null;
 
-        private ValueTask<T> AskAsync<T>(ShardKey shard, ILedgerQuery<T> question, CancellationToken token) =>
-            shard.Ledger == Refused ? throw new SourceException("It refuses.") : Up.RunAsync(shard.Ledger, question, token);
+        private ValueTask<T> AskAsync<T>(ShardKey shard, ILedgerQuery<T> query, CancellationToken token) =>
+            shard.Ledger == Refused ? throw new SourceException("It refuses.") : Up.RunAsync(shard.Ledger, query, token);
     }
 }

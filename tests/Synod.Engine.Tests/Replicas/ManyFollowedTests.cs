@@ -187,13 +187,13 @@ public sealed class ManyFollowedTests : IAsyncDisposable
         public async ValueTask<ReadOnlyMemory<byte>> ProveAsync(ShardKey shard, ulong oldSize, ulong? height, CancellationToken token) =>
             Encoding.UTF8.GetBytes((await AskAsync($"prove {shard}", shard, new ProveCheckpoint(shard.Number, oldSize, height), token))!);
 
-        private async Task<T> AskAsync<T>(string request, ShardKey shard, ILedgerQuery<T> question, CancellationToken token)
+        private async Task<T> AskAsync<T>(string request, ShardKey shard, ILedgerQuery<T> query, CancellationToken token)
         {
             Requests.Add(request);
             MaxAtOnce = Math.Max(MaxAtOnce, ++_atOnce);
             await Simulated.PassAsync(TimeSpan.FromMilliseconds(10));
             _atOnce--;
-            return await server.RunAsync(shard.Ledger, question, token);
+            return await server.RunAsync(shard.Ledger, query, token);
         }
     }
 }

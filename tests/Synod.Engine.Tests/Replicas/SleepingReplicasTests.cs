@@ -546,7 +546,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
         private async Task<ShardHeads> ReadSinceAsync(Timestamp since, CancellationToken token) =>
             await Up.RunAsync(new AddChangedHeads(await Up.RunAsync(new ReadRecentHeads(), token), since), token);
 
-        private async Task<T> AskAsync<T>(string kind, ShardKey shard, ILedgerQuery<T> question, CancellationToken token)
+        private async Task<T> AskAsync<T>(string kind, ShardKey shard, ILedgerQuery<T> query, CancellationToken token)
         {
             var server = Up;
             if (shard != ShardKey.Directory)
@@ -555,7 +555,7 @@ public sealed class SleepingReplicasTests : IAsyncDisposable
                 await (Delay > TimeSpan.Zero ? Simulated.PassAsync(Delay) : Task.CompletedTask);
             }
 
-            return await server.RunAsync(shard.Ledger, question, token);
+            return await server.RunAsync(shard.Ledger, query, token);
         }
     }
 }

@@ -183,8 +183,8 @@ public class LedgerGrainTests(SharedClusters clusters)
             await AnswersAsync(new FindEntryBundle(1, 0, 1));
             await AnswersAsync(new ReadBlocks(1, 1));
 
-            async Task AnswersAsync<T>(ILedgerQuery<T> question) =>
-                Assert.NotNull(await ledgers.RunAsync(cluster.Name, question, default));
+            async Task AnswersAsync<T>(ILedgerQuery<T> query) =>
+                Assert.NotNull(await ledgers.RunAsync(cluster.Name, query, default));
         }
     }
 

@@ -259,10 +259,10 @@ internal sealed class SetbacksSimulation
         for (var reads = 0; ; reads++)
         {
             var site = IsEnding || _random.Chance(0.7) ? _service : _random.Pick(_sites.FindAll(one => one.Process!.IsAlive));
-            var question = new ReadEvents(new EventFilter("", EventKinds.All), cursor, _random.Pick([1, 3, 100]));
+            var query = new ReadEvents(new EventFilter("", EventKinds.All), cursor, _random.Pick([1, 3, 100]));
             try
             {
-                var page = await site.CallAsync(reader, "events", ledgers => ledgers.RunAsync(Topology.Ledger, question, default).AsTask());
+                var page = await site.CallAsync(reader, "events", ledgers => ledgers.RunAsync(Topology.Ledger, query, default).AsTask());
                 var events = page?.Events.ToList() ?? [];
                 events.ForEach(Checker.Read);
 

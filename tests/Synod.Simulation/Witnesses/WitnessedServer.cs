@@ -116,7 +116,7 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
         }
     }
 
-    private ValueTask<T> AskAsync<T>(ILedgerQuery<T> question) => Ledgers.RunAsync(Topology.Ledger, question, default);
+    private ValueTask<T> AskAsync<T>(ILedgerQuery<T> query) => Ledgers.RunAsync(Topology.Ledger, query, default);
 
     private static AccountId AccountOf(int number) => AccountId.Parse($"a{number % Accounts}");
 }

@@ -190,10 +190,10 @@ internal sealed partial class Client
     }
 
     /// <returns>The answer; null if the books are open.</returns>
-    private async Task<T?> AnswerOfAsync<T>(ILedgerQuery<T> question)
+    private async Task<T?> AnswerOfAsync<T>(ILedgerQuery<T> query)
     {
         Reply<T?> reply;
-        while (!(reply = await CallAsync(question.Kind, AskAsync)).IsThere)
+        while (!(reply = await CallAsync(query.Kind, AskAsync)).IsThere)
         {
             await ThinkAsync();
         }
@@ -204,7 +204,7 @@ internal sealed partial class Client
         {
             try
             {
-                return await service.RunAsync(Topology.Ledger, question, CancellationToken.None);
+                return await service.RunAsync(Topology.Ledger, query, CancellationToken.None);
             }
             catch (RefusedException e) when (e.Why.Code == RefusalCode.BooksOpen)
             {

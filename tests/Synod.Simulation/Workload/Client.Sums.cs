@@ -65,8 +65,8 @@ internal sealed partial class Client
     private async Task ReadSumsAsync(AccountGroup group)
     {
         var call = Begin(group, new Operation.ReadSums(group.Accounts));
-        var question = new SumAccounts(new SumFilter(group.Prefix, SumAccounts.MaxParts));
-        var answer = await CallAsync(call.Operation.ToString(), s => s.RunAsync(Topology.Ledger, question, CancellationToken.None));
+        var query = new SumAccounts(new SumFilter(group.Prefix, SumAccounts.MaxParts));
+        var answer = await CallAsync(call.Operation.ToString(), s => s.RunAsync(Topology.Ledger, query, CancellationToken.None));
         if (answer.Value is { } sums)
         {
             var totals = group.Accounts.Select(id => TotalsOf(sums.SingleOrDefault(sum => sum.Group == id.Value)));

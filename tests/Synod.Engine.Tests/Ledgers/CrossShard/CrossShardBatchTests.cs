@@ -14,10 +14,10 @@ public class CrossShardBatchTests
         await bank.SubmitAsync(Pay("begins-the-term", null, (On(0, 0), On(0, 3), 1)));
         var (before, asked) = (await HeadsAsync(bank), new ConcurrentBag<object>());
         var committed = Observe(bank, command => command is CommitHold, times: 600);
-        Array.ForEach(bank.Shards, shard => shard.BeforeOperation = async question =>
+        Array.ForEach(bank.Shards, shard => shard.BeforeOperation = async query =>
         {
             await Task.Yield();
-            asked.Add(question);
+            asked.Add(query);
         });
 
         var results = await SubmitAsync(
@@ -153,7 +153,7 @@ public class CrossShardBatchTests
         bank.Shards[1].Before = step => isCut && step.GetType().Name == lost
             ? throw new OutcomeUnknownException("It is lost.")
             : Task.CompletedTask;
-        bank.Shards[1].BeforeOperation = question => isCut && question.GetType().Name == lost
+        bank.Shards[1].BeforeOperation = query => isCut && query.GetType().Name == lost
             ? throw new UnavailableException(UnavailableReason.Starting, "It is lost.")
             : Task.CompletedTask;
         SubmitTransaction[] batch =

@@ -72,8 +72,8 @@ public class CrossShardReplacementTests
     {
         await using var bank = await StartAsync();
         await bank.SubmitAsync(Stay);
-        var questions = 0;
-        bank.Shards[0].BeforeDecisions = () => questions++ == 0 ? bank.SubmitAsync(Raise("next", 30)) : Task.CompletedTask;
+        var queries = 0;
+        bank.Shards[0].BeforeDecisions = () => queries++ == 0 ? bank.SubmitAsync(Raise("next", 30)) : Task.CompletedTask;
 
         var list = new ListAccounts(new(Hotel.Value, null), null, 1);
         var hotel = isList

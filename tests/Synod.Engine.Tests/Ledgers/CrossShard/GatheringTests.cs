@@ -300,9 +300,9 @@ public class GatheringTests
     private static List<int> WatchGroups(ShardedBank bank)
     {
         var sizes = new List<int>();
-        bank.Shards[0].BeforeOperation = question =>
+        bank.Shards[0].BeforeOperation = query =>
         {
-            sizes.AddRange(question is FindStepFacts facts ? [facts.Transfers.Count] : []);
+            sizes.AddRange(query is FindStepFacts facts ? [facts.Transfers.Count] : []);
             return Task.CompletedTask;
         };
         return sizes;

@@ -162,8 +162,8 @@ public class PendingLegTests
         await using var bank = await StartMarkedAsync();
         await DecideAsync(bank, Capture("part", Order(0), 3));
         LoseEveryCursor(bank);
-        bank.Shards[1].BeforeOperation = question =>
-            question is ListLegs ? bank.Ledger.Across.Resolver.ResolveAsync(bank.Shards[1], Order(0)) : Task.CompletedTask;
+        bank.Shards[1].BeforeOperation = query =>
+            query is ListLegs ? bank.Ledger.Across.Resolver.ResolveAsync(bank.Shards[1], Order(0)) : Task.CompletedTask;
 
         Assert.Equal((3, 5_997), await TotalsAsync(bank));
     }
@@ -187,9 +187,9 @@ public class PendingLegTests
         var participant = bank.Shards[1];
         LoseEveryCursor(bank);
         var reads = 0;
-        participant.BeforeOperation = async question =>
+        participant.BeforeOperation = async query =>
         {
-            if (question is ListAccounts && ++reads == 4)
+            if (query is ListAccounts && ++reads == 4)
             {
                 var cursor = Assert.Single((await participant.RunAsync(new FindLegs(0, []), default)).Cursors);
                 await participant.RunAsync(new UnmarkLegs(cursor, null), default);
@@ -403,12 +403,12 @@ public class PendingLegTests
     // As if each coordinator trimmed its log between any two questions. A reader that keeps asking fails the test.
     private static void LoseEveryCursor(ShardedBank bank)
     {
-        var questions = 0;
+        var queries = 0;
         foreach (var shard in bank.Shards)
         {
             shard.Altered = answer =>
             {
-                Assert.InRange(answer is ReservationChanges ? ++questions : 0, 0, 20);
+                Assert.InRange(answer is ReservationChanges ? ++queries : 0, 0, 20);
                 return answer is ReservationChanges ? null : answer;
             };
         }

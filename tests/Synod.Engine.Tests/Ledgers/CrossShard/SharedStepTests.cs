@@ -19,7 +19,7 @@ public class SharedStepTests
         await using var bank = await StartAsync(Simulated.Time);
         await bank.Ledger.SubmitAsync(Orders(payer: 0, pending: null), default);
         var reads = 0;
-        bank.Shards[0].BeforeOperation = question => Task.FromResult(reads += question is FindOriginals ? 1 : 0);
+        bank.Shards[0].BeforeOperation = query => Task.FromResult(reads += query is FindOriginals ? 1 : 0);
 
         var (results, calls) = await CostAsync(bank, Refunds());
 
@@ -79,7 +79,7 @@ public class SharedStepTests
         var rest = (ReverseTransaction)Refunds()[0];
         var part = rest with { Id = TransactionId.Parse("part"), Amounts = [new Amount(2)] };
         var reads = 0;
-        bank.Shards[0].BeforeOperation = question => question is FindOriginals && ++reads > 1
+        bank.Shards[0].BeforeOperation = query => query is FindOriginals && ++reads > 1
             ? throw new UnavailableException(UnavailableReason.Starting, "It has just gone.")
             : Task.CompletedTask;
 

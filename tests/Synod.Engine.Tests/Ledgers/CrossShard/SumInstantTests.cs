@@ -17,10 +17,10 @@ public class SumInstantTests
         await using var bank = await StartAsync();
         var (source, wallet, shop) = (On(0, 0), On(1, 1), On(2, 1));
         var asked = 0;
-        bank.Shards[1].BeforeOperation = async question =>
+        bank.Shards[1].BeforeOperation = async query =>
         {
             // Shard 0 is added up before both payments, and shard 1 after them. The period's first pass only fills caches.
-            if (question is ShardOperation<ShardSums> && ++asked == (isPeriod ? 2 : 1))
+            if (query is ShardOperation<ShardSums> && ++asked == (isPeriod ? 2 : 1))
             {
                 await bank.Shards[0].RunAsync(ConfirmLeadership.Instance, default);
                 Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(Pay("in", null, (source, wallet, 100))));
@@ -86,13 +86,13 @@ public class SumInstantTests
     {
         await using var bank = await StartAsync();
         var pauses = new List<double>();
-        bank.Shards[0].BeforeOperation = async question =>
+        bank.Shards[0].BeforeOperation = async query =>
         {
-            if (question is MeasureShard { Pause: var pause })
+            if (query is MeasureShard { Pause: var pause })
             {
                 pauses.Add(pause.TotalMilliseconds);
             }
-            else if (question is SumIfUnchanged)
+            else if (query is SumIfUnchanged)
             {
                 // A slow link: the pause is over, and a block comes first.
                 bank.Time.Advance(TimeSpan.FromSeconds(3));

@@ -32,13 +32,13 @@ public class UnrecordedLegTests
     public async Task Sums_count_the_decided_legs()
     {
         await using var bank = await StartWithDecisionsAsync();
-        var question = new SumAccounts(new SumFilter("", 1));
-        var before = await bank.Ledger.RunAsync(question, default);
+        var query = new SumAccounts(new SumFilter("", 1));
+        var before = await bank.Ledger.RunAsync(query, default);
 
         bank.Shards[1].Before = _ => Task.CompletedTask;
 
         Assert.Equal(4_321 - 7, before.Single(sum => sum.Group == Seller.Value).Balance);
-        Assert.Equal(before, await bank.Ledger.RunAsync(question, default));
+        Assert.Equal(before, await bank.Ledger.RunAsync(query, default));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public class UnrecordedLegTests
 
         // Once the read asks without recording, both are posted between the responses of the two coordinator shards.
         var asked = 0;
-        bank.Shards[1].BeforeOperation = question => Task.FromResult(asked = question is ListAccountLegs && asked == 0 ? 1 : asked);
+        bank.Shards[1].BeforeOperation = query => Task.FromResult(asked = query is ListAccountLegs && asked == 0 ? 1 : asked);
         Array.ForEach(homes, home => home.BeforeDecisions = async () =>
         {
             if (asked > 0 && ++asked == 3)

@@ -28,11 +28,11 @@ public class PageSizeTests
             return (EventBank.IdsOf(page), page.IsAtEnd ? null : page.Next);
         });
         var statement = new ReadStatement(AccountId.Parse(LargeBatchTests.Payer), null, Limit);
-        foreach (var question in new[] { statement, statement with { IsOldestFirst = true }, statement with { Dates = new DateRange() } })
+        foreach (var query in new[] { statement, statement with { IsOldestFirst = true }, statement with { Dates = new DateRange() } })
         {
-            await AssertPagesAsync<ulong?>(question.IsOldestFirst ? ids : newestFirst, async place =>
+            await AssertPagesAsync<ulong?>(query.IsOldestFirst ? ids : newestFirst, async place =>
             {
-                var page = await bank.Ledger.RunAsync(question with { Place = place }, default);
+                var page = await bank.Ledger.RunAsync(query with { Place = place }, default);
                 return (page!.Lines.Select(line => line.Entry).OfType<TransactionEntry>().Select(entry => entry.Id.Value), page.Next);
             });
         }

@@ -27,15 +27,15 @@ public class HistoryReadTests
         await CountAsync(new ReadEvents(new("", EventKinds.All), [], 300), page => page.Events.Count == 300, most: 5);
         await CountAsync(new ReadBlocks(0, 1), page => BlockPage.Decode(page!.Value).Count == 256, most: 5);
 
-        async Task CountAsync<T>(ILedgerQuery<T> question, Func<T, bool> isRight, int most)
+        async Task CountAsync<T>(ILedgerQuery<T> query, Func<T, bool> isRight, int most)
         {
             var reads = NoteReads(machine);
-            Assert.True(isRight(await server.RunAsync(Bank, question, default)), question.Kind);
+            Assert.True(isRight(await server.RunAsync(Bank, query, default)), query.Kind);
             Assert.InRange(reads.Count, 1, most);
 
             reads.Clear();
             machine.Time.Advance(TimeSpan.FromSeconds(59));
-            Assert.True(isRight(await server.RunAsync(Bank, question, default)), question.Kind);
+            Assert.True(isRight(await server.RunAsync(Bank, query, default)), query.Kind);
             Assert.Empty(reads);
             machine.Time.Advance(TimeSpan.FromSeconds(1));
         }

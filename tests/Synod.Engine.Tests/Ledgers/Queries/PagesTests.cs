@@ -108,10 +108,10 @@ public class PagesTests
             page.Next is { } last ? Transactions(server, filter with { Heights = page.Heights }, last) : null);
     };
 
-    private static PageReader Statement(LocalLedgers server, ReadStatement question) => async limit =>
+    private static PageReader Statement(LocalLedgers server, ReadStatement query) => async limit =>
     {
-        var page = (await server.RunAsync(Machine.Bank, question with { Limit = limit }, default))!;
-        var next = question with { Place = page.Next, Height = page.Seen.Height };
+        var page = (await server.RunAsync(Machine.Bank, query with { Limit = limit }, default))!;
+        var next = query with { Place = page.Next, Height = page.Seen.Height };
         return new Page(
             [.. page.Lines.Select(line => new Line((line.Place.Index, line.Before, line.After)))],
             page.Next is null ? null : Statement(server, next));

@@ -148,10 +148,10 @@ public class ReceiptTests
         var payments = Enumerable.Range(0, Postings).Select(i => Pay($"t{i}", null, transfers));
         Assert.All(await bank.Ledger.SubmitAsync([.. payments], default), result => Assert.IsType<CommandResult.Done>(result));
         var (receipts, atOnce, most) = (0, 0, 0);
-        bank.Shards[0].BeforeOperation = async question =>
+        bank.Shards[0].BeforeOperation = async query =>
         {
-            Interlocked.Add(ref receipts, (question as FindEntryReceipts)?.Positions.Length ?? 0);
-            if (question is ReadStatement { Place: > 750 })
+            Interlocked.Add(ref receipts, (query as FindEntryReceipts)?.Positions.Length ?? 0);
+            if (query is ReadStatement { Place: > 750 })
             {
                 // Waits until the other statement has its first page, and then long enough for it to get here too.
                 most = Math.Max(most, Interlocked.Increment(ref atOnce));

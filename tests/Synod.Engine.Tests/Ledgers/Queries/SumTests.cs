@@ -19,12 +19,12 @@ public class SumTests
             asked.Add(accounts);
             return Task.CompletedTask;
         };
-        SumFilter[] questions = [new("", At: time), new("", EffectiveBefore: time), new("n:1", At: time)];
-        foreach (var question in questions)
+        SumFilter[] queries = [new("", At: time), new("", EffectiveBefore: time), new("n:1", At: time)];
+        foreach (var query in queries)
         {
             asked.Clear();
-            var sum = Assert.Single(await server.RunAsync(Machine.Bank, new SumAccounts(question), default));
-            Assert.Equal(question.Prefix == "" ? Accounts : Accounts / 10, sum.Accounts);
+            var sum = Assert.Single(await server.RunAsync(Machine.Bank, new SumAccounts(query), default));
+            Assert.Equal(query.Prefix == "" ? Accounts : Accounts / 10, sum.Accounts);
             Assert.Equal(sum.Accounts, asked.Sum());
             Assert.InRange(asked.Max(), 1, MaxAtOnce);
         }
@@ -81,10 +81,10 @@ public class SumTests
         var (server, time) = await StartAsync(machine);
         var lookUps = 0;
         machine.Index.BeforeTotals = _ => Task.FromResult(lookUps++);
-        foreach (var question in new SumFilter[] { new("", 2), new("", 2, At: time), new("", 2, EffectiveBefore: time) })
+        foreach (var query in new SumFilter[] { new("", 2), new("", 2, At: time), new("", 2, EffectiveBefore: time) })
         {
             lookUps = 0;
-            Assert.Equal(8, (await server.RunAsync(Machine.Bank, new SumAccounts(question with { MostSums = 7 }), default)).Count);
+            Assert.Equal(8, (await server.RunAsync(Machine.Bank, new SumAccounts(query with { MostSums = 7 }), default)).Count);
             Assert.InRange(lookUps, 0, 1);
         }
     }

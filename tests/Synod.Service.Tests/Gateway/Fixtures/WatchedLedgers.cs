@@ -24,7 +24,7 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
     private readonly TaskCompletionSource _arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly MemoryStore _store = new(origin: "synod/test");
     private readonly ConcurrentQueue<Command> _commands = [];
-    private readonly ConcurrentQueue<object> _questions = [];
+    private readonly ConcurrentQueue<object> _queries = [];
     private readonly LocalLedgers _ledgers;
     private readonly Task _started;
     private int _calls;
@@ -41,13 +41,13 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
     /// <summary>Every command that reached the service, in order.</summary>
     public IReadOnlyList<Command> Commands => [.. _commands];
 
-    /// <summary>Every question that reached it, in order.</summary>
-    public IReadOnlyList<object> Questions => [.. _questions];
+    /// <summary>Every query that reached it, in order.</summary>
+    public IReadOnlyList<object> Queries => [.. _queries];
 
     /// <summary>How many calls of any kind reached it.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
-    public ReadConsistency? LastConsistency => ConsistencyOf(Questions[^1]);
+    public ReadConsistency? LastConsistency => ConsistencyOf(Queries[^1]);
 
     /// <summary>Thrown by every call when set.</summary>
     public Exception? Fault { get; set; }
@@ -97,11 +97,11 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
     /// <summary>The time of the block at a height.</summary>
     public static Timestamp Time(ulong height) => Timestamp.From(Epoch.AddMicroseconds(height));
 
-    /// <summary>The questions of a kind, in order.</summary>
-    public IEnumerable<T> All<T>() => _questions.OfType<T>();
+    /// <summary>The queries of a kind, in order.</summary>
+    public IEnumerable<T> All<T>() => _queries.OfType<T>();
 
-    /// <summary>The last question of a kind.</summary>
-    public T Last<T>() => _questions.OfType<T>().Last();
+    /// <summary>The last query of a kind.</summary>
+    public T Last<T>() => _queries.OfType<T>().Last();
 
     /// <summary>Asks the ledger "bank" directly, without a record or a fault.</summary>
     public ValueTask<T> PeekAsync<T>(ILedgerQuery<T> query) => _ledgers.RunAsync(LedgerName.Parse("bank"), query, default);
@@ -153,7 +153,7 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
                 await EnterAsync(Fault, new CloseBooks(close.Before, IsSettled: true));
                 return (T)(object)(Answer ?? await _ledgers.RunAsync(close, cancellationToken));
             case RunQuery<T> { Query: var query }:
-                _questions.Enqueue(query);
+                _queries.Enqueue(query);
                 await EnterAsync(Fault ?? ReadFault);
                 return (T)Altered(query, await _ledgers.RunAsync(operation, cancellationToken))!;
             default:
@@ -169,7 +169,7 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
         _store.Dispose();
     }
 
-    private static ReadConsistency? ConsistencyOf(object question) => question switch
+    private static ReadConsistency? ConsistencyOf(object query) => query switch
     {
         FindAccount find => find.Consistency,
         FindTransaction find => find.Consistency,
@@ -178,9 +178,9 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
         _ => null,
     };
 
-    private object? Altered(object question, object? answer) => question switch
+    private object? Altered(object query, object? answer) => query switch
     {
-        _ when LocalReadsAreBehind && ConsistencyOf(question) == ReadConsistency.Local => null,
+        _ when LocalReadsAreBehind && ConsistencyOf(query) == ReadConsistency.Local => null,
         SumAccounts => Sums ?? answer,
         FindBlock { Shard: 0, Height: 1 } when Block is { } block => new ReadOnlyMemory<byte>(block),
         FindAccount => WithHolds((AccountView?)answer),

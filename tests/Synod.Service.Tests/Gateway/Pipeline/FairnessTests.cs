@@ -87,7 +87,7 @@ public sealed class FairnessTests : IAsyncLifetime
         var scans = Enumerable.Range(0, 4).Select(_ => host.Client.GetAsync(Bank + scan)).ToArray();
         await (await await Task.WhenAny(scans)).ProblemAsync(429, "overloaded");
         await (await host.PostAsync(Bank + "transactions", Payment)).ProblemAsync(404, "ledger-not-found");
-        Assert.Empty(host.Ledgers.Questions);
+        Assert.Empty(host.Ledgers.Queries);
 
         _time.Advance(AnswerTurns.MaxTurn);
         Assert.Equal([404, 404, 404, 429], (await Task.WhenAll(scans)).Select(answer => (int)answer.StatusCode).Order());

@@ -104,14 +104,14 @@ internal sealed class Node(Consortium consortium, int number, string data) : Tim
     public async Task DoAsync(params Command[] commands) =>
         Assert.All(await SubmitAsync(commands), result => Assert.True(result is CommandResult.Done, result.ToString()));
 
-    public async Task<T> AskAsync<T>(ILedgerQuery<T> question)
+    public async Task<T> AskAsync<T>(ILedgerQuery<T> query)
     {
         T answer = default!;
         await Simulated.RepeatAsync(async () =>
         {
             try
             {
-                answer = await Ledgers.RunAsync(Trade.Name, question, default);
+                answer = await Ledgers.RunAsync(Trade.Name, query, default);
                 return true;
             }
             catch (UnavailableException e) when (e.Reason == UnavailableReason.NoQuorum)

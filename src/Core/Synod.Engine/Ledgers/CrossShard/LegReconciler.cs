@@ -47,8 +47,8 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
         try
         {
             await earlier.WaitAsync(cancellationToken);
-            var question = new ListLegs(accounts, legs.Newest!.Value + 1, LegResolver.HoldsAtOnce);
-            return await ReconcileManyAsync(participant, question, current, cancellationToken);
+            var query = new ListLegs(accounts, legs.Newest!.Value + 1, LegResolver.HoldsAtOnce);
+            return await ReconcileManyAsync(participant, query, current, cancellationToken);
         }
         finally
         {
@@ -97,8 +97,8 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
         var affectsRead = false;
         while (true)
         {
-            var question = new ListReservationChanges(participant.Key.Number, cursor.Position, accounts);
-            var changes = await shards[cursor.Home].RunAsync(question, cancellationToken);
+            var query = new ListReservationChanges(participant.Key.Number, cursor.Position, accounts);
+            var changes = await shards[cursor.Home].RunAsync(query, cancellationToken);
             if (changes?.Through != cursor.Position)
             {
                 await participant.RunAsync(new UnmarkLegs(cursor, changes), cancellationToken);
@@ -123,12 +123,12 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
 
     // Resolved legs leave the list, so each round asks for its beginning again. The last round sees all legs that remain, at one moment.
     private async Task<ReconciledLegs> ReconcileManyAsync(
-        IShard participant, ListLegs question, Dictionary<int, ulong> current, CancellationToken cancellationToken)
+        IShard participant, ListLegs query, Dictionary<int, ulong> current, CancellationToken cancellationToken)
     {
         var settled = 0;
         while (true)
         {
-            var legs = await ListAsync(participant, question, current, cancellationToken);
+            var legs = await ListAsync(participant, query, current, cancellationToken);
             var open = await resolver.ResolveAsync(participant, legs.Holds, cancellationToken);
             if (!legs.HasMore)
             {
@@ -137,9 +137,9 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
             }
 
             settled += open.Settled;
-            if (open.Undecided.Count + open.Refused.Count > question.Limit / 2)
+            if (open.Undecided.Count + open.Refused.Count > query.Limit / 2)
             {
-                question = question with { Limit = 2 * question.Limit };
+                query = query with { Limit = 2 * query.Limit };
             }
         }
     }
@@ -147,13 +147,13 @@ internal sealed class LegReconciler(IReadOnlyList<IShard> shards, LegResolver re
     /// <summary>Lists the unmarked legs at a moment when no marked leg has a change from before the caller began.</summary>
     /// <param name="current">For each coordinator shard that was asked since then, the cursor that includes all such changes.</param>
     private async Task<OpenLegs> ListAsync(
-        IShard participant, ListLegs question, Dictionary<int, ulong> current, CancellationToken cancellationToken)
+        IShard participant, ListLegs query, Dictionary<int, ulong> current, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var legs = await participant.RunAsync(question, cancellationToken);
+            var legs = await participant.RunAsync(query, cancellationToken);
             var behind = legs.Cursors.Where(cursor => !current.TryGetValue(cursor.Home, out var through) || cursor.Position < through);
-            var advanced = await AdvanceAllAsync(participant, behind, question.Accounts, cancellationToken);
+            var advanced = await AdvanceAllAsync(participant, behind, query.Accounts, cancellationToken);
             foreach (var (through, _) in advanced)
             {
                 current.TryAdd(through.Home, through.Position);

@@ -83,8 +83,8 @@ public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)
             var shard = group.Key;
             var indexes = group.ToArray();
             var cut = known[group.Key.Key.Number];
-            var question = new ReadPast([.. indexes.Select(i => Ids[i])], Past with { Known = known });
-            var read = await shard.RunAsync(question, cancellationToken);
+            var query = new ReadPast([.. indexes.Select(i => Ids[i])], Past with { Known = known });
+            var read = await shard.RunAsync(query, cancellationToken);
             var divided = await shard.RunAsync(new FindCutLegs(sizes, cut.First, cut.Last), cancellationToken);
             var legs = Array.FindAll(divided, leg => leg.EffectiveAt < Past.Before);
             for (var i = 0; i < indexes.Length; i++)

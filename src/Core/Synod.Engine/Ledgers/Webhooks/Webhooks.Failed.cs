@@ -19,8 +19,8 @@ public sealed partial class Webhooks
         ServiceAnswer.OfAsync(async () =>
         {
             var shard = (await _find(ledger, cancellationToken)).Shards[failed.Shard];
-            var question = new ReadShardEvents(state.Webhook.Filter, failed.Index, Limit: 1, MostLookedAt: 1, failed.Timeline);
-            var read = await shard.RunAsync(question, cancellationToken);
+            var query = new ReadShardEvents(state.Webhook.Filter, failed.Index, Limit: 1, MostLookedAt: 1, failed.Timeline);
+            var read = await shard.RunAsync(query, cancellationToken);
             return read.IsLost || read.Timeline != failed.Timeline ? throw new HistoryLostException(
                 "The event was lost in a recovery with data loss.")
                 : read.Events is [var happened, ..] ? happened

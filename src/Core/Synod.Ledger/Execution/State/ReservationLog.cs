@@ -7,7 +7,7 @@ namespace Synod.Ledger;
 public sealed class ReservationLog
 {
     // The log keeps one change for this many open reservations. A participant that falls further behind asks about all its legs again,
-    // which therefore costs at most this many questions for each change.
+    // which therefore costs at most this many queries for each change.
     private const int OpenPerChange = 8;
     private const int MinKept = 256;
 

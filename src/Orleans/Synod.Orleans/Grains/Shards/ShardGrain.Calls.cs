@@ -81,7 +81,7 @@ internal sealed partial class ShardGrain
     }
 
     public Task<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
-        AnswerAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
+        UseUnlessDeletedAsync(_ => _register!.ClaimAsync(ids, cancellationToken), cancellationToken);
 
     public Task ReleaseAsync(IdRelease release)
     {
@@ -120,8 +120,8 @@ internal sealed partial class ShardGrain
         operation.ReadsHistory ? RunInTimeAsync(operation, cancellationToken) : RunOnItsThreadAsync(operation, cancellationToken);
 
     private Task<T> RunOnItsThreadAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) => operation.IsLong
-        ? AnswerOnThreadPoolAsync(s => s.RunAsync(operation, cancellationToken), operation.IsUse, cancellationToken)
-        : AnswerAsync(s => s.RunAsync(operation, cancellationToken), cancellationToken, operation.IsUse);
+        ? UseOnThreadPoolAsync(s => s.RunAsync(operation, cancellationToken), operation.IsUse, cancellationToken)
+        : UseUnlessDeletedAsync(s => s.RunAsync(operation, cancellationToken), cancellationToken, operation.IsUse);
 
     private async Task<T> RunInTimeAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
@@ -182,8 +182,8 @@ internal sealed partial class ShardGrain
     }
 
     // Runs a long operation on the thread pool. On this activation's single thread it would block the shard's loop.
-    private Task<T> AnswerOnThreadPoolAsync<T>(Func<Shard, ValueTask<T>> ask, bool isUse, CancellationToken cancellationToken) =>
-        AnswerAsync(s => new ValueTask<T>(Task.Run(() => ask(s).AsTask(), cancellationToken)), cancellationToken, isUse);
+    private Task<T> UseOnThreadPoolAsync<T>(Func<Shard, ValueTask<T>> use, bool isUse, CancellationToken cancellationToken) =>
+        UseUnlessDeletedAsync(s => new ValueTask<T>(Task.Run(() => use(s).AsTask(), cancellationToken)), cancellationToken, isUse);
 
     // Queues riders, which are commands that wait for the shard's next block instead of starting one. It does not wait for that block, and
     // returns results only if the commands are refused at once. Waiting for the block would delay the sender's next message, which may be

@@ -223,9 +223,9 @@ internal sealed partial class ShardGrain(
     /// Runs an operation on the shard. If the shard has written its final block, the ledger is being deleted. The ledger list is then asked
     /// whether the deletion is complete, and if so the operation is refused.
     /// </summary>
-    private async Task<T> AnswerAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
+    private async Task<T> UseUnlessDeletedAsync<T>(Func<Shard, ValueTask<T>> use, CancellationToken cancellationToken, bool isUse = true)
     {
-        var answer = await UseShardAsync(ask, cancellationToken, isUse);
+        var answer = await UseShardAsync(use, cancellationToken, isUse);
         if (_shard!.HasLastBlock && (await AskLedgerAsync(_shard.Key.Ledger, cancellationToken)).IsDeleted)
         {
             throw UnavailableException.Deleted(_shard.Key.Ledger);
@@ -235,7 +235,7 @@ internal sealed partial class ShardGrain(
     }
 
     /// <summary>Calls the shard, and keeps it from being closed as idle during the call.</summary>
-    private async Task<T> UseShardAsync<T>(Func<Shard, ValueTask<T>> ask, CancellationToken cancellationToken, bool isUse = true)
+    private async Task<T> UseShardAsync<T>(Func<Shard, ValueTask<T>> use, CancellationToken cancellationToken, bool isUse = true)
     {
         var shard = _shard ?? throw RefuseAsDeleted();
         if (shard.Sleep is { } sleep && !sleep.TryBeginCall())
@@ -246,7 +246,7 @@ internal sealed partial class ShardGrain(
         try
         {
             await AwaitCurrentAsync(shard, ConfirmedHeight.Receive(), cancellationToken);
-            return await ServiceAnswer.OfAsync(() => ask(shard));
+            return await ServiceAnswer.OfAsync(() => use(shard));
         }
         finally
         {
