@@ -45,7 +45,7 @@ internal sealed class IndexCommands
         var store = await tables.OpenToWriteAsync(session);
         FormatOptions.NoteRaise(session, store.Format.FormatAtOpening);
         using var signer = SigningKeyFile.Open(session.Get(_key), storeIsNew: false, tables.Backend.ConnectVault);
-        var readers = new AcceptorView(
+        var readers = new DecoratedAcceptors(
             store.Sets, (number, shard) => store.Sets.VotesOf(number) is { } votes ? new VoteReader(shard, votes) : null);
         var ledger = name == ShardKey.Directory.Ledger ? null : await FindAsync(name, store, index, PortsOf, session);
         var heights = new List<ulong>();

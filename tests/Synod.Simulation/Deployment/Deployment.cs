@@ -293,8 +293,8 @@ public sealed class Deployment : IDisposable
         var groups = new Dictionary<ShardKey, BlockGroups>();
         var silo = new SimSilo(
             ports,
-            new AcceptorView(ports.Acceptors, OpenTelling),
-            new AcceptorView(
+            new DecoratedAcceptors(ports.Acceptors, OpenTelling),
+            new DecoratedAcceptors(
                 ports.Acceptors, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
             Heap.Bind(Topology.Options), new SimLogs(_world, process),
             shard => DistantShard.Of(shard, _world, process, this),

@@ -41,9 +41,9 @@ internal sealed partial class ClusterSilo : LedgerService
             Mending = RepairPorts.Of(Store, disk, entropy, time) with { ChecksRecords = false },
         };
         var parts = new HostParts(ports, run.Options, Logs, new HostRole());
-        _ports = new ShardPorts(new AcceptorView(Store, OpenFeeding), index, run.Signer, entropy, time) { Clock = parts.Clock };
+        _ports = new ShardPorts(new DecoratedAcceptors(Store, OpenFeeding), index, run.Signer, entropy, time) { Clock = parts.Clock };
         _background = parts.Background;
-        var readers = new AcceptorView(Store, (n, key) => new VoteReader(key, votes[n - 1]));
+        var readers = new DecoratedAcceptors(Store, (n, key) => new VoteReader(key, votes[n - 1]));
         Shards = new SiloShards(View, parts, new StandbySettings(readers) { FailoverAfter = FailoverRule.MinTimeout * ClusterView.Tick });
         LedgerList = new RoutedShard(this, ShardKey.Directory, run.Options);
         Clients = new TenantClients(this, process, run.Alarms, run.Chains);

@@ -39,7 +39,7 @@ internal sealed record RuleDocument1(
 /// <summary>A mapping of version 2 as it is written.</summary>
 internal sealed record MapDocument2(
     [property: JsonRequired] int Version,
-    FileDocument? File,
+    FileFormatDocument? File,
     [property: JsonRequired] IReadOnlyList<string> Assets,
     string? Currency,
     Dictionary<string, DateDocument>? Dates,
@@ -72,9 +72,9 @@ internal sealed record StatusDocument(
     [property: JsonRequired] string Column, IReadOnlyList<string>? Booked = null, IReadOnlyList<string>? NotBooked = null);
 
 /// <summary>How the file is written.</summary>
-internal sealed record FileDocument(
+internal sealed record FileFormatDocument(
     string Format = "csv", string? Encoding = null, string Delimiter = "", string Quote = "\"", IReadOnlyList<string>? Columns = null,
-    string Order = FileDocument.OldestFirst, IReadOnlyList<string>? Repeat = null, bool JoinExtraCells = false)
+    string Order = FileFormatDocument.OldestFirst, IReadOnlyList<string>? Repeat = null, bool JoinExtraCells = false)
 {
     public const string OldestFirst = "oldest-first";
     public const string NewestFirst = "newest-first";

@@ -23,7 +23,7 @@ internal static class MapVersion2
     /// <exception cref="FormatException">The mapping is invalid, or leaves a question open.</exception>
     public static ImportMap Read(MapDocument2 document)
     {
-        var file = document.File ?? new FileDocument();
+        var file = document.File ?? new FileFormatDocument();
         var transaction = document.Transaction;
         MapRules.CheckNulls(
             [
@@ -93,7 +93,7 @@ internal static class MapVersion2
 
     private static string Again(string option) => Wording.Of(cli: $"run --suggest again with {option}", form: Wording.SuggestAgain);
 
-    private static FileStyle StyleOf(FileDocument file)
+    private static FileStyle StyleOf(FileFormatDocument file)
     {
         MapRules.CheckMarks(file.Delimiter.Length == 0 ? "\t" : file.Delimiter, file.Quote);
         if (file.Format is "camt.052" or "camt.054")
@@ -116,8 +116,8 @@ internal static class MapVersion2
             file.Columns,
             file.Order switch
             {
-                FileDocument.OldestFirst => false,
-                FileDocument.NewestFirst => true,
+                FileFormatDocument.OldestFirst => false,
+                FileFormatDocument.NewestFirst => true,
                 _ => throw new FormatException($"the order '{file.Order}' is neither 'oldest-first' nor 'newest-first'"),
             })
         {
@@ -200,7 +200,7 @@ internal static class MapVersion2
         var transaction = document.Transaction;
         if (journal.By is null == journal.Against is null || transaction is not { EffectiveAt: not null, Fee: null, Balance: null }
             || transaction.Extras is not null || document.Rules is not null || document.Kinds is not null
-            || document.File?.Order == FileDocument.NewestFirst)
+            || document.File?.Order == FileFormatDocument.NewestFirst)
         {
             throw new FormatException(
                 "a 'journal' needs 'by' or 'against'; "

@@ -114,7 +114,7 @@ internal sealed class KindDoubts(StatementColumns columns, AmountSource source, 
     // The kind of a first line that no other line has, if its amount is also its balance. Balances fit it whether or not it moves money.
     private string? FindOpening(ColumnStudy column)
     {
-        var (first, last) = document.File!.Order == FileDocument.NewestFirst
+        var (first, last) = document.File!.Order == FileFormatDocument.NewestFirst
             ? (columns.Table.Last, Sample[0])
             : (Sample[0], columns.Table.Last);
         if (first is null || last is null || column.In(first) is not [_, _, _, ..] value || DirectionWords.FindWhole(value) is not null

@@ -197,6 +197,6 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
 
     private IEnumerable<Doubt> OfOrder() => columns.Date.Dates.SpanOf("dmy") is var (first, last) && first != last ? [] :
     [
-        Doubt.Silent([same => same, document => document with { File = document.File! with { Order = FileDocument.NewestFirst } }]),
+        Doubt.Silent([same => same, document => document with { File = document.File! with { Order = FileFormatDocument.NewestFirst } }]),
     ];
 }

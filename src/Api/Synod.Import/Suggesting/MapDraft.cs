@@ -8,7 +8,7 @@ namespace Synod.Import;
 /// <summary>Writes the mappings that a table may have, leaving the doubts open.</summary>
 /// <param name="answers">The user's answers.</param>
 /// <param name="file">How the file is written.</param>
-internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns, FileDocument file)
+internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns, FileFormatDocument file)
 {
     private const string Income = "income";
     private const string Expenses = "expenses";
@@ -267,7 +267,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         {
             File = file with
             {
-                Order = first > last ? FileDocument.NewestFirst : FileDocument.OldestFirst,
+                Order = first > last ? FileFormatDocument.NewestFirst : FileFormatDocument.OldestFirst,
 
                 // Without decimals, the extra cell may come from a decimal comma that is not in quotes.
                 JoinExtraCells = columns.Table.HasExtraCells && source.Columns.Any(c => c.HasDecimals),

@@ -28,7 +28,8 @@ internal static class Suggester
         var (guess, otherTables) = await FindTableAsync(file.Readings(style).Without(answers.AllOf(AnswerOption.Skip)), dates, file.Cancel);
         var table = await StudiedTable.ReadAsync(guess, dates, new LineIds(scratch));
         var columns = new StatementColumns(table, answers, isOfStatementFormat: format is not ("csv" or "xlsx"));
-        var draft = new MapDraft(answers, columns, new FileDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
+        var draft = new MapDraft(
+            answers, columns, new FileFormatDocument(format, encoding, Columns: guess.HasHeader ? null : guess.Header));
         var trial = new MapTrial(columns, netChange, file.Cancel);
         var suggestion = await JournalGuess.FindAsync(draft, columns, trial)
             ?? await new Inquiry(answers, trial).ConcludeAsync(draft.Statements(), draft.OtherStatements());

@@ -106,7 +106,7 @@ internal sealed class FixedAcceptors(int count, Func<int, ShardKey, IAcceptor?> 
 /// </summary>
 /// <param name="store">The acceptors.</param>
 /// <param name="open">Opens one by its number; returns null for one that is lost.</param>
-internal sealed class AcceptorView(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
+internal sealed class DecoratedAcceptors(IStoreAcceptors store, Func<int, ShardKey, IAcceptor?> open) : IStoreAcceptors
 {
     /// <inheritdoc/>
     public UInt128 Store => store.Store;

@@ -45,7 +45,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
     private long _retried;
 
     // Written by the loop, read by any thread.
-    private readonly RoundFailures _defects = new(log);
+    private readonly BackgroundFailures _defects = new(log);
     private volatile GapRepair? _gaps;
     private volatile ErasureRepair? _erasures;
     private volatile string[] _summaries = [];

@@ -17,7 +17,7 @@ public sealed partial class ReadReplica
 
     // Deleted ledgers that this replica has not purged. They still answer reads, but are no longer replicated.
     private readonly ConcurrentDictionary<LedgerName, ReplicaLedger> _kept = new();
-    private readonly RoundFailures _deletionFailures;
+    private readonly BackgroundFailures _deletionFailures;
 
     /// <summary>The deleted ledgers whose data this read replica still keeps.</summary>
     public IReadOnlyList<LedgerName> KeptDeleted => [.. _kept.Keys.OrderBy(name => name.Value, StringComparer.Ordinal)];

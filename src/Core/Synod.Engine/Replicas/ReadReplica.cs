@@ -54,7 +54,7 @@ public sealed partial class ReadReplica : LedgerService
         _ports = ports;
         _sources = sources;
         _log = log;
-        _deletionFailures = new RoundFailures(log);
+        _deletionFailures = new BackgroundFailures(log);
 
         // Setting SleepAfter lets a small ledger be closed without saving a snapshot.
         var closing = options with { SleepAfter = OpenReplicas.IdleTime };

@@ -17,7 +17,7 @@ internal sealed partial class SleepingReplicas(ChangesHost host, ReplicaSources 
     private static readonly TimeSpan MaxQuietBacklog = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<IBlockSource, SourceChanges> _changes = new();
-    private readonly RoundFailures _failures = new(log);
+    private readonly BackgroundFailures _failures = new(log);
     private readonly AlarmFindings _findings = new(host.Ports.Time);
     private volatile HintQueue? _newLedgers;
     private volatile string[] _backlogWarning = [];

@@ -25,7 +25,7 @@ internal sealed partial class LoadedShard : IShard, ILeadership
     private readonly ShardReads _reads;
     private readonly SubmitDeadline _deadline;
     private readonly ShardAlarm? _alarm;
-    private readonly RoundFailures _failures;
+    private readonly BackgroundFailures _failures;
 
     // The shard's main loop, which its role runs; null until it is started.
     private Task? _loop;
@@ -44,7 +44,7 @@ internal sealed partial class LoadedShard : IShard, ILeadership
         _identity = identity;
         _ports = ports;
         _options = options;
-        _failures = new RoundFailures(log, key);
+        _failures = new BackgroundFailures(log, key);
         _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
         _acceptors = new ShardAcceptors(key, ports, options);
 

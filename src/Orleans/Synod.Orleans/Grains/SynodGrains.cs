@@ -117,7 +117,7 @@ public static class SynodGrains
 
     private static StandbySettings StandbySettingsOf(ClusterPorts ports)
     {
-        var readers = new AcceptorView(
+        var readers = new DecoratedAcceptors(
             ports.Acceptors, (number, shard) => ports.Votes.VotesOf(number) is { } votes ? new VoteReader(shard, votes) : null);
         return new StandbySettings(readers)
         {

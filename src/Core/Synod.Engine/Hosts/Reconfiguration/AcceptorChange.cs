@@ -75,7 +75,7 @@ public sealed partial class AcceptorChange(
     {
         var work = Task.CompletedTask;
         var look = Task.CompletedTask;
-        var failures = new RoundFailures(log);
+        var failures = new BackgroundFailures(log);
         while (!stop.IsCancellationRequested)
         {
             try
@@ -99,7 +99,7 @@ public sealed partial class AcceptorChange(
             catch (Exception e)
             {
                 // Catch every exception, because no caller could restart this loop. A stalled change does no harm, and is retried.
-                if (work.IsCompleted || !RoundFailures.IsOutage(e))
+                if (work.IsCompleted || !BackgroundFailures.IsOutage(e))
                 {
                     NoteTrouble(e, failures, stop);
                 }
@@ -130,12 +130,12 @@ public sealed partial class AcceptorChange(
         }
         catch (Exception e)
         {
-            var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
+            var level = BackgroundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
             LogRetiredNotChecked(log, stop.IsCancellationRequested ? LogLevel.Debug : level, e);
         }
     }
 
-    private async Task CarryOutAsync(Func<bool> isInCharge, RoundFailures failures, ILogger log, CancellationToken stop)
+    private async Task CarryOutAsync(Func<bool> isInCharge, BackgroundFailures failures, ILogger log, CancellationToken stop)
     {
         try
         {
@@ -169,10 +169,10 @@ public sealed partial class AcceptorChange(
         _total = 0;
     }
 
-    private void NoteTrouble(Exception why, RoundFailures failures, CancellationToken stop)
+    private void NoteTrouble(Exception why, BackgroundFailures failures, CancellationToken stop)
     {
         var isChanging = store.Plan.Stage != ChangeStage.None;
-        if (stop.IsCancellationRequested || (!isChanging && RoundFailures.IsOutage(why)))
+        if (stop.IsCancellationRequested || (!isChanging && BackgroundFailures.IsOutage(why)))
         {
             store.Trouble = null;
             return;

@@ -15,7 +15,7 @@ public sealed partial class BackgroundTasks(ILogger log)
 {
     private readonly ConcurrentQueue<Func<IEnumerable<Trouble>>> _sources = [];
     private readonly ConcurrentDictionary<object, Trouble> _stopped = new();
-    private readonly RoundFailures _rounds = new(log);
+    private readonly BackgroundFailures _rounds = new(log);
 
     /// <summary>The health warnings of all background tasks that are failing now.</summary>
     public IReadOnlyList<Trouble> Troubles =>

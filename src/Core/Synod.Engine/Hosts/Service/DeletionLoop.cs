@@ -38,7 +38,7 @@ internal sealed class DeletionLoop(
     private readonly string _store = ChangesNote.IdOf(ports.Acceptors);
 
     // Failures by ledger name. A failure to read or write this loop's saved progress is filed under the name of the ledger list.
-    private readonly RoundFailures _failures = new(ports.Log);
+    private readonly BackgroundFailures _failures = new(ports.Log);
 
     // Used by the loop only. _seen is the position in the ledger list's log up to which steps have been read. _pending has those steps that
     // this process has not finished, and _dropped has the ledgers whose data it has dropped.

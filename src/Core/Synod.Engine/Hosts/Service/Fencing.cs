@@ -43,7 +43,7 @@ internal sealed partial class Fencing(
 
     private readonly string _ledgerListOrigin = new ShardOrigin(origin, ShardKey.Directory).ToString();
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly RoundFailures _failures = new(log);
+    private readonly BackgroundFailures _failures = new(log);
     private volatile string? _fence;
     private volatile ReplicaReport[] _followers = [];
     private volatile string[] _warnings = [];

@@ -33,7 +33,7 @@ public abstract partial class LedgerService
     internal async Task PassOnNotesAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
         if ((RegistryLedger is null && NotesOfAll(await ReadSettingsAsync(ledger, cancellationToken)) is [])
-            || await LedgerList.RunAsync(new FindHeir(ledger.Name), cancellationToken) is not { } next)
+            || await LedgerList.RunAsync(new FindNextRegistryLedger(ledger.Name), cancellationToken) is not { } next)
         {
             return;
         }
@@ -148,8 +148,8 @@ internal sealed record FindOldest([Field(1)] LedgerName Without) : ShardOperatio
 /// age. The result is null if there is no younger ledger, or if an older ledger is not being deleted and so keeps the list. It is read
 /// after leadership is confirmed.
 /// </summary>
-[WireName("find-heir")]
-internal sealed record FindHeir([Field(1)] LedgerName Ledger) : ShardOperation<LedgerInfo?>
+[WireName("find-next-registry-ledger")]
+internal sealed record FindNextRegistryLedger([Field(1)] LedgerName Ledger) : ShardOperation<LedgerInfo?>
 {
     internal override async ValueTask<LedgerInfo?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {

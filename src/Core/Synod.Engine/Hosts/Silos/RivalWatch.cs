@@ -17,7 +17,7 @@ internal sealed class RivalWatch(TimeProvider time, ILogger log)
     /// <summary>How long the warning stays after the last block of another leader was found.</summary>
     public static readonly TimeSpan Shown = TimeSpan.FromMinutes(10);
 
-    private readonly RoundFailures _failures = new(log);
+    private readonly BackgroundFailures _failures = new(log);
 
     // Only the silo's periodic check uses these.
     private bool _wasCurrent;

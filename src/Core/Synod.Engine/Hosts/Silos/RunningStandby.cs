@@ -119,7 +119,7 @@ internal sealed partial class RunningStandby : IAsyncDisposable
         {
             return e.Message;
         }
-        catch (Exception e) when (RoundFailures.IsOutage(e))
+        catch (Exception e) when (BackgroundFailures.IsOutage(e))
         {
             // A damaged vote, or a fault of this silo's disk. End the initial read: the standby's loop retries, and logs the cause.
             return null;

@@ -40,7 +40,7 @@ internal sealed partial class SiloShards
             await shard.RunAsync(ConfirmLeadership.Instance, CancellationToken.None);
             return true;
         }
-        catch (Exception e) when (RoundFailures.IsOutage(e))
+        catch (Exception e) when (BackgroundFailures.IsOutage(e))
         {
             // The shard has ended, or its loop retries until it has recovered.
             return false;

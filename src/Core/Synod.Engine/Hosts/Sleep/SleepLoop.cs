@@ -40,7 +40,7 @@ internal sealed partial class SleepLoop
     private readonly ChangeRowLoop _changes;
     private readonly LingeringShards _lingering;
     private readonly RemoteWakings? _remote;
-    private readonly RoundFailures _failures;
+    private readonly BackgroundFailures _failures;
 
     // The ledgers that have fallen asleep here since the last poll began.
     private readonly ConcurrentDictionary<LedgerName, bool> _justAsleep = new();
@@ -57,7 +57,7 @@ internal sealed partial class SleepLoop
         _watch = watch;
         _host = host;
         _time = watch.Time;
-        _failures = new RoundFailures(host.Log);
+        _failures = new BackgroundFailures(host.Log);
         _sweep = new LedgerSweep(watch, host.LedgerList, TryVisitAsync);
         _timers = new TimerPoll(watch, _queue, shard => IsPoller || host.Leads(shard));
         _wakings = new DueWakings(_queue, watch.Time, (due, stop) => TryServeAsync(ServeAsync(due, stop)));
@@ -488,7 +488,7 @@ internal sealed partial class SleepLoop
         }
         catch (Exception e)
         {
-            if (!RoundFailures.IsOutage(e) && !_stop.IsCancellationRequested)
+            if (!BackgroundFailures.IsOutage(e) && !_stop.IsCancellationRequested)
             {
                 Report(WakingHasFailed, e.Message, e);
             }

@@ -298,7 +298,7 @@ public sealed partial class ShardStandby
                 // The standby's chain is abandoned. The next leader loads its own, and finds the same fault if it is permanent.
                 _hasEnded = true;
                 _trouble = $"The standby of {Key} has stopped, so a failover would be slow. {e.Message}";
-                var level = RoundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
+                var level = BackgroundFailures.IsOutage(e) ? LogLevel.Error : LogLevel.Critical;
                 LogStopped(_log, level, e, Key, e.Message);
                 return;
             }

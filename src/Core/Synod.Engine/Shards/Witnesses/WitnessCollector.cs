@@ -24,7 +24,7 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
 
     private readonly List<(WitnessLink Link, WitnessRound Round, Task<NoteSignature?> Answer)> _calls = [];
-    private readonly RoundFailures _failures = new(log, shard.Key);
+    private readonly BackgroundFailures _failures = new(log, shard.Key);
     private (WitnessPolicy Policy, ShardSigner Signer)? _adopted;
     private WitnessRound? _round;
     private Trouble? _policyTrouble;

@@ -162,10 +162,10 @@ internal sealed partial class ShardGrain(
         return UnavailableException.Deleted(ParseKey(this.GetPrimaryKeyString()).Ledger);
     }
 
-    private AcceptorView Acceptors(ShardKey key)
+    private DecoratedAcceptors Acceptors(ShardKey key)
     {
         var feed = new StandbyFeed(grains, places, key);
-        return new AcceptorView(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
+        return new DecoratedAcceptors(ports.Acceptors, (number, _) => Open(number) is { } one ? new FeedingAcceptor(one, feed) : null);
 
         // Opens an acceptor. It uses the injected grain factory: after a change of acceptors any thread may call this, and
         // Grain.GrainFactory throws outside an activation.

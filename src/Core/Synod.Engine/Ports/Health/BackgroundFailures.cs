@@ -11,7 +11,7 @@ namespace Synod.Engine.Ports;
 /// critical, with its stack trace. A critical log entry fails a simulation test, even if the task's next run succeeds.
 /// </remarks>
 /// <param name="shard">The shard that all these tasks work for, to be named in the log; null if they belong to no single shard.</param>
-internal sealed partial class RoundFailures(ILogger log, ShardKey? shard = null)
+internal sealed partial class BackgroundFailures(ILogger log, ShardKey? shard = null)
 {
     private readonly Lock _lock = new();
 
