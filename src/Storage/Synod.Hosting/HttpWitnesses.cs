@@ -44,7 +44,7 @@ public sealed class HttpWitnesses : IWitnesses
     public WitnessPolicy Policy => LookAgain().Policy;
 
     /// <inheritdoc/>
-    public string? Trouble => LookAgain().Trouble;
+    public string? Warning => LookAgain().Warning;
 
     /// <inheritdoc/>
     public TimeProvider Time { get; }
@@ -90,11 +90,11 @@ public sealed class HttpWitnesses : IWitnesses
             }
             catch (FormatException e)
             {
-                var before = _content.Trouble;
-                _content = _content with { Trouble = e.Message + " The policy that was read before stays in use." };
-                if (_content.Trouble != before)
+                var before = _content.Warning;
+                _content = _content with { Warning = e.Message + " The policy that was read before stays in use." };
+                if (_content.Warning != before)
                 {
-                    _warn(_content.Trouble);
+                    _warn(_content.Warning);
                 }
             }
             finally
@@ -136,5 +136,5 @@ public sealed class HttpWitnesses : IWitnesses
             && url is { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" } ? url
         : throw new FormatException($"The URL of {witness.Name} is not like https://witness.example/path, without a user or a query.");
 
-    private sealed record Content(string Text, WitnessPolicy Policy, string? Trouble);
+    private sealed record Content(string Text, WitnessPolicy Policy, string? Warning);
 }

@@ -245,7 +245,7 @@ public sealed class KeyLogTests
         var (beside, secret) = AccessKey.Create("beside", May, new SeededEntropy(99), Simulated.Time);
 
         rig.Text = new AccessKeys([beside], AccessKeys.Parse(rig.Text!).Revoked).ToString();
-        await Simulated.UntilAsync(() => access.Trouble is not null);
+        await Simulated.UntilAsync(() => access.Warning is not null);
         Assert.Null(access.Keys!.Find(secret));
 
         var works = rig.Votes[0].BeforeRead;

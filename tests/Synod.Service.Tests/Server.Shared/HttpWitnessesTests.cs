@@ -29,11 +29,11 @@ public sealed class HttpWitnessesTests : IDisposable
         Mount("3", "quorum");
         Assert.Same(policy, witnesses.Policy);
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.Matches("Line 1: .* stays in use", witnesses.Trouble);
+        Assert.Matches("Line 1: .* stays in use", witnesses.Warning);
         Assert.Single(_warnings);
 
         Mount("4", PolicyWith("http://127.0.0.1:1"));
-        Assert.Equal((policy, null), (witnesses.Policy, witnesses.Trouble));
+        Assert.Equal((policy, null), (witnesses.Policy, witnesses.Warning));
     }
 
     [Theory]

@@ -82,7 +82,7 @@ internal sealed partial class ClusterSilo : LedgerService
     public override IReadOnlyList<Trouble> Troubles =>
     [
         .. Shards.Troubles, .. DeletionTroubles, .. SleepTroubles, .. _background.Troubles,
-        .. Trouble.Of(BackgroundWork.Keys, Access.Trouble),
+        .. Trouble.Of(BackgroundWork.Keys, Access.Warning),
     ];
 
     protected internal override IShard LedgerList { get; }

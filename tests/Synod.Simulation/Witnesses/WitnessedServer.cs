@@ -27,7 +27,7 @@ public sealed class WitnessedServer(World world, Network network, IReadOnlyList<
 
     public LocalLedgers Ledgers { get; private set; } = null!;
 
-    public string? Trouble => null;
+    public string? Warning => null;
 
     public TimeProvider Time => Process.Time;
 

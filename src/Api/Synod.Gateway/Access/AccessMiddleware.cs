@@ -285,7 +285,7 @@ internal sealed class ForEveryCaller;
 internal interface ITokenVerifier
 {
     /// <summary>Why no token can be verified now, for operators; null if tokens can be.</summary>
-    string? Trouble => null;
+    string? Warning => null;
 
     /// <summary>Determines a token's caller and permissions.</summary>
     /// <returns>Either the caller, or the reason why the token is invalid.</returns>

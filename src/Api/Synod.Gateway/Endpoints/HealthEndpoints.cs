@@ -129,11 +129,11 @@ internal static class StatusEndpoints
         var here = ledgers.Health.CheckAsync(http.RequestAborted).AsTask();
         var noted = http.RequestServices.GetService<LastBackup>()?.ReadAsync(time, http.RequestAborted);
         var status = await ledgers.Health.StatusAsync(http.RequestAborted);
-        var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Trouble;
+        var tokens = http.RequestServices.GetService<ITokenVerifier>()?.Warning;
         var (backup, unread) = noted is null ? default : await noted;
         var readers = http.RequestServices.GetRequiredService<ReaderPermits>().Warning;
         var certificate = http.RequestServices.GetService<CertificateWarning>()?.Invoke();
-        string?[] warnings = [access.Trouble, tokens, readers, certificate, .. status.Warnings, unread];
+        string?[] warnings = [access.Warning, tokens, readers, certificate, .. status.Warnings, unread];
         return Answers.Json(ResponseMapper.Of(status, await here, [.. warnings.OfType<string>()]) with
         {
             LastBackup = backup,

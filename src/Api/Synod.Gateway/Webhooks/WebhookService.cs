@@ -78,7 +78,7 @@ internal sealed partial class WebhookService(
 
     private void LogChange(LedgerName ledger, WebhookState state, Running running)
     {
-        var trouble = WebhookTrouble.Of(ledger, state);
+        var trouble = WebhookWarning.Of(ledger, state);
         if (trouble == running.Logged)
         {
             return;
@@ -135,6 +135,6 @@ internal sealed partial class WebhookService(
 
         public Task Retries { get; set; } = Task.CompletedTask;
 
-        public WebhookTrouble? Logged { get; set; }
+        public WebhookWarning? Logged { get; set; }
     }
 }

@@ -27,14 +27,14 @@ internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TroubleGauge _gauge;
     private volatile bool _isKnown;
-    private volatile string? _trouble;
+    private volatile string? _warning;
 
     public TokenVerifier(ProviderOptions options, TimeProvider time, ILogger<TokenVerifier> log)
     {
         _options = options;
         _time = time;
         _log = log;
-        _gauge = new TroubleGauge(BackgroundWork.Tokens, () => _trouble);
+        _gauge = new TroubleGauge(BackgroundWork.Tokens, () => _warning);
 
         // Only the options of ASP.NET Core's handler are used. The handler itself would run for every request, even those with keys.
         var bearer = new JwtBearerOptions
@@ -54,7 +54,7 @@ internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
     }
 
     /// <inheritdoc/>
-    public string? Trouble => _trouble;
+    public string? Warning => _warning;
 
     /// <inheritdoc/>
     public override void Dispose()
@@ -89,11 +89,11 @@ internal sealed partial class TokenVerifier : BackgroundService, ITokenVerifier
             {
                 await _parameters.ConfigurationManager.GetBaseConfigurationAsync(stoppingToken);
                 _isKnown = true;
-                _trouble = null;
+                _warning = null;
             }
             catch (InvalidOperationException e)
             {
-                _trouble =
+                _warning =
                     $"No token is accepted, because the provider '{_options.Issuer}' does not answer: {e.GetBaseException().Message}";
                 LogProviderAway(_log, _options.Issuer, e.GetBaseException().Message);
             }

@@ -59,7 +59,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     private volatile IAccessStore? _store;
     private volatile AccessKeys? _keys = isLocked ? AccessKeys.None : null;
 
-    private volatile string? _trouble;
+    private volatile string? _warning;
 
     /// <summary>The keys as last read; null while the service has never had one, and so requires none.</summary>
     public AccessKeys? Keys => _usesLog ? _keys ?? AccessKeys.None : _keys;
@@ -95,7 +95,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     public bool IsBehind => _usesLog && !_isCurrent;
 
     /// <summary>The problem that <see cref="KeepRefreshingAsync"/> found in its last reload; null if it found none.</summary>
-    public string? Trouble => _trouble;
+    public string? Warning => _warning;
 
     /// <summary>The rate limiter for the callers' transactions.</summary>
     public TransactionRates Rates { get; init; } = new(time);
@@ -140,11 +140,11 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
 
     /// <summary>Reloads the keys at the interval that their store specifies, until it is stopped.</summary>
     /// <param name="clock">Times the pauses.</param>
-    /// <param name="log">Gets a <see cref="Trouble"/> when it begins, and when its consequence changes.</param>
+    /// <param name="log">Gets a <see cref="Warning"/> when it begins, and when its consequence changes.</param>
     /// <param name="stop">Ends it, without an exception.</param>
     public async Task KeepRefreshingAsync(TimeProvider clock, ILogger log, CancellationToken stop)
     {
-        using var gauge = new TroubleGauge(BackgroundWork.Keys, () => _trouble);
+        using var gauge = new TroubleGauge(BackgroundWork.Keys, () => _warning);
         string? harm = null;
         while (!stop.IsCancellationRequested)
         {
@@ -159,7 +159,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                     LogKeyLogAbandoned(log);
                 }
 
-                _trouble = harm = _ignoredKeysWarning ?? await LeavePrimaryAccountAsync(stop);
+                _warning = harm = _ignoredKeysWarning ?? await LeavePrimaryAccountAsync(stop);
             }
             catch (OperationCanceledException)
             {
@@ -170,13 +170,13 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
                 harm = IsClosed
                     ? "The API keys cannot be read, so this process accepts none."
                     : "The API keys cannot be reloaded. This process accepts those that it knows for up to a minute.";
-                _trouble = $"{harm} {e.Message}";
+                _warning = $"{harm} {e.Message}";
             }
 
             // Check the waiting requests even if the keys have not changed: a key may have expired, or the keys may have been unreadable
             // for too long.
             EndWatches();
-            if (_trouble is { } trouble && harm != before)
+            if (_warning is { } trouble && harm != before)
             {
                 LogReloadFailed(log, trouble);
             }

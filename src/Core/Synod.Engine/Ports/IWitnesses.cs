@@ -15,7 +15,7 @@ public interface IWitnesses
     WitnessPolicy Policy { get; }
 
     /// <summary>If the policy was changed and the change could not be applied: the reason, for operators. Otherwise null.</summary>
-    string? Trouble { get; }
+    string? Warning { get; }
 
     /// <summary>The clock that times the waits for witnesses. It keeps running even if a test has stopped the ledger's clock.</summary>
     TimeProvider Time { get; }

@@ -58,7 +58,7 @@ internal sealed partial class GapRepair
     }
 
     /// <summary>A warning that repair has kept failing for a minute although all acceptors answer; null if it has not.</summary>
-    public string? Trouble { get; private set; }
+    public string? Warning { get; private set; }
 
     private void Report(AcceptorPlan plan)
     {
@@ -81,12 +81,12 @@ internal sealed partial class GapRepair
         if (IsAnyAbsent || _report.Lines.Length == 0)
         {
             _failingSince = null;
-            Trouble = null;
+            Warning = null;
         }
         else if (failure is not null)
         {
             _failingSince ??= time.GetTimestamp();
-            Trouble = HasPassed(_failingSince, TimeToWarn) ? $"The repair of missed votes keeps failing. {failure}" : null;
+            Warning = HasPassed(_failingSince, TimeToWarn) ? $"The repair of missed votes keeps failing. {failure}" : null;
         }
     }
 

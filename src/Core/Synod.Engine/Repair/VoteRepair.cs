@@ -337,7 +337,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
         _failures =
         [
             .. Trouble.Of(BackgroundWork.Mending, Own.Select(own => FindingsOf(own).Undestroyed?.Why)),
-            .. Trouble.Of(BackgroundWork.Mending, ports.Machine?.Failures ?? [_gaps?.Trouble]),
+            .. Trouble.Of(BackgroundWork.Mending, ports.Machine?.Failures ?? [_gaps?.Warning]),
             .. Scrub.Troubles,
         ];
 

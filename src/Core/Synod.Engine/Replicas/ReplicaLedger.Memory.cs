@@ -16,7 +16,7 @@ internal sealed partial class ReplicaLedger
 
     private Exception? ShortageCause => Shards.Select(shard => shard.Chain.Shortage.Cause).FirstOrDefault(cause => cause is not null);
 
-    private string? MemoryTrouble =>
+    private string? MemoryWarning =>
         IsOutOfMemory ? $"The copy of the ledger {Router.Info.Name} is not followed now. {NewRefusal().Message}" : null;
 
     /// <summary>

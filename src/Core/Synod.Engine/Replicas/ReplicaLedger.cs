@@ -87,7 +87,7 @@ internal sealed partial class ReplicaLedger
     /// </summary>
     public IEnumerable<Trouble> Troubles =>
     [
-        .. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable ?? MemoryTrouble),
+        .. Trouble.Of(BackgroundWork.Following, _stopped ?? _unreadable ?? MemoryWarning),
         .. Shards.SelectMany(shard => shard.Troubles),
     ];
 

@@ -137,7 +137,7 @@ internal sealed partial class LoadedShard : IShard, ILeadership
     public IEnumerable<Trouble> Troubles =>
     [
         .. _failures.Troubles,
-        .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotTrouble),
+        .. Trouble.Of(BackgroundWork.Snapshots, _chain.SnapshotWarning),
         .. Role.Troubles,
     ];
 

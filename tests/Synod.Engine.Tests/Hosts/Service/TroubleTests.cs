@@ -138,9 +138,9 @@ public sealed class TroubleTests
         var refreshing = access.KeepRefreshingAsync(Simulated.Time, NullLogger.Instance, stop.Token);
 
         store.Fails = true;
-        await Simulated.UntilAsync(() => access.Trouble is not null);
+        await Simulated.UntilAsync(() => access.Warning is not null);
         store.Fails = false;
-        await Simulated.UntilAsync(() => access.Trouble is null);
+        await Simulated.UntilAsync(() => access.Warning is null);
 
         stop.Cancel();
         await refreshing;

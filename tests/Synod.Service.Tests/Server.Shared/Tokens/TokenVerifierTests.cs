@@ -117,7 +117,7 @@ public sealed class TokenVerifierTests : IAsyncLifetime
         var (caller, problem) = await verifier.VerifyAsync(_provider.Token("alice", "read"), default);
         Assert.Equal(ProblemType.Starting, problem!.Type);
         Assert.Contains(_provider.Issuer, problem.Detail, StringComparison.Ordinal);
-        Assert.Contains(_provider.Issuer, verifier.Trouble, StringComparison.Ordinal);
+        Assert.Contains(_provider.Issuer, verifier.Warning, StringComparison.Ordinal);
 
         _provider.IsAway = false;
         while (caller is null)
@@ -160,7 +160,7 @@ public sealed class TokenVerifierTests : IAsyncLifetime
         {
             // Any token waits for the first fetch of the keys. On a busy machine that may time out, and is repeated later.
             await verifier.VerifyAsync("a.b.c", default);
-            await Eventually.TrueAsync(() => verifier.Trouble is null);
+            await Eventually.TrueAsync(() => verifier.Warning is null);
         }
 
         return verifier;

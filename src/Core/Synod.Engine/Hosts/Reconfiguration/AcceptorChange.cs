@@ -153,7 +153,7 @@ public sealed partial class AcceptorChange(
                 _mayHaveSavedProgress = false;
             }
 
-            store.Trouble = null;
+            store.ChangeWarning = null;
             failures.Clear(this);
         }
         catch (Exception e)
@@ -174,13 +174,13 @@ public sealed partial class AcceptorChange(
         var isChanging = store.Plan.Stage != ChangeStage.None;
         if (stop.IsCancellationRequested || (!isChanging && BackgroundFailures.IsOutage(why)))
         {
-            store.Trouble = null;
+            store.ChangeWarning = null;
             return;
         }
 
         var text = $"The {(isChanging ? "change" : "check")} of the acceptors is stalled, and will be retried. {why.Message}";
         failures.Report(this, new Trouble(BackgroundWork.Change, text), why);
-        store.Trouble = text;
+        store.ChangeWarning = text;
     }
 
     // Does the work of the current stage of the change of the acceptors, and stores the next stage in the plan (the store's record of its

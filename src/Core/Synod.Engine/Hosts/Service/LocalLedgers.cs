@@ -73,7 +73,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     [
         .. Format.Warnings, .. _ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. Shards.SelectMany(shard => shard.Damage).Select(damage => damage.ToString()),
-        .. Shard.WarnOfOutages(Shards), .. WebhookTrouble.WarningsOf(Shards), .. StateMemory.Warnings,
+        .. Shard.WarnOfOutages(Shards), .. WebhookWarning.WarningsOf(Shards), .. StateMemory.Warnings,
 
         // Do not recommend --sleep-after to a server that can join a consortium, because such a server refuses the option.
         .. _ports.Memberships is null ? AdviseSleep(_ports.Acceptors, _options, Census) : [],

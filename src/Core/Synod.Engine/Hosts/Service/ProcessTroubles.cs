@@ -14,7 +14,7 @@ internal static class ProcessTroubles
     public static IReadOnlyList<Trouble> Of(IStoreAcceptors? store, VoteRepair? mending, IEnumerable<Trouble> ofShards) =>
     [
         .. mending?.Troubles ?? [],
-        .. Trouble.Of(BackgroundWork.Change, (store as StoreAcceptors)?.Trouble),
+        .. Trouble.Of(BackgroundWork.Change, (store as StoreAcceptors)?.ChangeWarning),
         .. Trouble.Of(BackgroundWork.Retired, (store as StoreAcceptors)?.Unreached ?? []),
         .. ofShards.Distinct().GroupBy(trouble => (trouble.Work, trouble.Cause)).Select(same => same.Count() is > 1 and var count
             ? new Trouble(same.Key.Work, $"{same.First().Text} ({count - 1} more of this kind.)")

@@ -80,7 +80,7 @@ public sealed class ShardGauges : IDisposable
 
     private static Measurement<double>[] MeasureWebhooks(IEnumerable<Shard> shards)
     {
-        var byDeath = WebhookTrouble.Among(shards).ToLookup(trouble => trouble.IsDead);
+        var byDeath = WebhookWarning.Among(shards).ToLookup(trouble => trouble.IsDead);
         return
         [
             new(byDeath[false].Count(), KeyValuePair.Create("status", (object?)"failing")),

@@ -47,7 +47,7 @@ internal sealed class LedgerSweep(
     private (SweepNote Note, string After)? _ahead;
 
     /// <summary>Why the sweep, which wakes every ledger once, could not wake some ledgers; null if none has failed.</summary>
-    public string? Trouble { get; private set; }
+    public string? Warning { get; private set; }
 
     /// <summary>
     /// Handles the next page of ledgers, either for the sweep that wakes every ledger once, or for the weekly check for lost rows.
@@ -63,7 +63,7 @@ internal sealed class LedgerSweep(
         var note = known?.IsOf(signer) == true ? known : fresh;
         if (note.IsDone)
         {
-            Trouble = null;
+            Warning = null;
             return await StepBetweenSweepsAsync(note, set, stop);
         }
 
@@ -225,7 +225,7 @@ internal sealed class LedgerSweep(
             ledgers, SleepLoop.WakingsAtOnce, ledger => visitAsync(LedgerName.Parse(ledger), new VisitShard(key), stop), stop);
         if (failures.FirstOrDefault(failure => failure is not null) is { } first)
         {
-            Trouble = $"The sweep over all ledgers has failed for some, and will retry them. {first}";
+            Warning = $"The sweep over all ledgers has failed for some, and will retry them. {first}";
         }
 
         return [.. ledgers.Where((_, i) => failures[i] is not null)];

@@ -437,7 +437,7 @@ internal sealed partial class SleepLoop
                 await _sweep.RestartForDamageAsync(stop);
                 var signer = _host.ReadCensus()?.Signer;
                 pause = signer is not null && _host.Leads(ShardKey.Directory) ? await _sweep.StepAsync(signer, stop) : null;
-                return pause is null ? _sweep.FindStall(signer, time) : _sweep.Trouble;
+                return pause is null ? _sweep.FindStall(signer, time) : _sweep.Warning;
             });
             if (pause is null)
             {

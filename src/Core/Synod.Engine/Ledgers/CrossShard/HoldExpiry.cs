@@ -37,7 +37,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
             await Task.Delay(options.HoldCheckPeriod, time, CancellationToken.None);
             _failure = null;
             await TryAsync(() => CheckHoldsAsync(cancellationToken), cancellationToken);
-            _failure ??= _watched.Values.Select(watch => watch.Trouble).FirstOrDefault(trouble => trouble is not null);
+            _failure ??= _watched.Values.Select(watch => watch.Warning).FirstOrDefault(trouble => trouble is not null);
             (shard as Shard)?.NoteRound(BackgroundWork.Holds, _failure);
         }
     }
@@ -112,7 +112,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         foreach (var hold in holds.Where(hold => open.Refused.ContainsKey(hold.Position)))
         {
             _watched[hold.Position].WaitLonger();
-            _watched[hold.Position].Trouble = $"{shard.Key} refuses its leg of '{hold.Id}', which shard {hold.Home} has posted. "
+            _watched[hold.Position].Warning = $"{shard.Key} refuses its leg of '{hold.Id}', which shard {hold.Home} has posted. "
                 + $"{open.Refused[hold.Position].Detail} See docs/reference/compatibility.md, \"A store from an inconsistent copy\".";
         }
     }
@@ -133,7 +133,7 @@ internal sealed partial class HoldExpiry(IShard shard, CrossShardLedger ledger, 
         /// <summary>
         /// A health warning if the shard has refused to commit this leg (its part of a cross-shard transaction); otherwise null.
         /// </summary>
-        public string? Trouble { get; set; }
+        public string? Warning { get; set; }
 
         /// <summary>Counts down one round, and returns true if the coordinator shard should be asked in this round.</summary>
         public bool IsDue() => --_left <= 0;

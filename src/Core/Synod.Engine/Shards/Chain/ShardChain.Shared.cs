@@ -27,7 +27,7 @@ internal sealed partial class ShardChain
     /// <inheritdoc cref="ISharedIndex.TimeSinceWait"/>
     public TimeSpan TimeSinceIndexWait => _shared?.TimeSinceWait(shard) ?? TimeSpan.MaxValue;
 
-    private int BlocksBetweenSnapshots => SnapshotTrouble is null ? ISharedIndex.SnapshotEveryBlocks : RetrySnapshotAfterBlocks;
+    private int BlocksBetweenSnapshots => SnapshotWarning is null ? ISharedIndex.SnapshotEveryBlocks : RetrySnapshotAfterBlocks;
 
     private bool HasManyNewBlocks => _shared is not null && _state.Height - _snapshot.Height >= (ulong)BlocksBetweenSnapshots;
 

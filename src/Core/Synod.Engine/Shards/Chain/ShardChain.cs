@@ -71,8 +71,8 @@ internal sealed partial class ShardChain(
     /// </summary>
     public string? Progress => _progress?.Line;
 
-    /// <inheritdoc cref="TrailingSnapshots.Trouble"/>
-    public string? SnapshotTrouble => _snapshots.Trouble;
+    /// <inheritdoc cref="TrailingSnapshots.Warning"/>
+    public string? SnapshotWarning => _snapshots.Warning;
 
     /// <inheritdoc cref="TrailingSnapshots.IsRunning"/>
     public bool IsSavingSnapshot => _snapshots.IsRunning;
@@ -466,7 +466,7 @@ internal sealed partial class ShardChain(
         var entries = _state.TreeSize - _snapshot.TreeSize;
         var isDue = options.SleepAfter is null && !index.HasCostlySnapshots
             ? entries > 0
-            : blocks >= BlocksWorthSnapshot || entries >= EntriesWorthSnapshot || SnapshotTrouble is not null || HasErasureAfterSnapshot;
+            : blocks >= BlocksWorthSnapshot || entries >= EntriesWorthSnapshot || SnapshotWarning is not null || HasErasureAfterSnapshot;
         if (isDue && !_state.Stage.HasEnded)
         {
             await BeginSnapshotAsync(cancellationToken);

@@ -21,14 +21,14 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
     // ended.
     private WeakReference<StateCopy>? _copy;
 
-    private volatile string? _trouble;
+    private volatile string? _warning;
     private long _bytes;
 
     /// <summary>The size of the last snapshot that was written or loaded; 0 if it is not known.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Why the last snapshot was not saved; null if it was. Any thread may ask.</summary>
-    public string? Trouble => _trouble;
+    public string? Warning => _warning;
 
     /// <summary>True while a snapshot is being written.</summary>
     public bool IsRunning => !_newest.IsCompleted;
@@ -84,7 +84,7 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
         try
         {
             await index.SaveSnapshotAsync(shard, state.Height, Write, cancellationToken);
-            _trouble = null;
+            _warning = null;
         }
         catch (StoreException e)
         {
@@ -113,7 +113,7 @@ internal sealed partial class TrailingSnapshots(ShardKey shard, ILogger log)
 
     private void NoteFailure(ulong height, string reason)
     {
-        _trouble = $"No snapshot of {shard} was saved, so its next start takes longer. {reason}";
+        _warning = $"No snapshot of {shard} was saved, so its next start takes longer. {reason}";
         LogNotSaved(log, shard, height, reason);
     }
 

@@ -224,7 +224,7 @@ public sealed partial class ShardStandby
 
     /// <summary>A health warning for each task of the standby that is failing now.</summary>
     public IEnumerable<Trouble> Troubles =>
-        [.. Trouble.Of(BackgroundWork.Following, _trouble), .. Trouble.Of(BackgroundWork.Snapshots, Chain.SnapshotTrouble)];
+        [.. Trouble.Of(BackgroundWork.Following, _trouble), .. Trouble.Of(BackgroundWork.Snapshots, Chain.SnapshotWarning)];
 
     /// <summary>Follows the chain until it is stopped. It never throws.</summary>
     public async Task RunAsync(CancellationToken stop)

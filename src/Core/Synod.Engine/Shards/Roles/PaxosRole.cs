@@ -308,7 +308,7 @@ internal sealed partial class PaxosRole(LoadedShard shard, ShardParts parts, Sha
                 return;
             }
 
-            if (_chain.SnapshotTrouble is not null)
+            if (_chain.SnapshotWarning is not null)
             {
                 sleep.Postpone();
             }

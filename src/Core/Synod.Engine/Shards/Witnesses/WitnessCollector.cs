@@ -42,7 +42,7 @@ internal sealed partial class WitnessCollector(ShardReads shard, IWitnesses port
     private Signal _wake = new();
     private Signal _progress = new();
 
-    public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Witnesses, port.Trouble), .. _failures.Troubles, .. _troubles];
+    public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Witnesses, port.Warning), .. _failures.Troubles, .. _troubles];
 
     /// <summary>How long this leader has had entries that no quorum of witnesses has cosigned; zero if there are none.</summary>
     public TimeSpan Unwitnessed

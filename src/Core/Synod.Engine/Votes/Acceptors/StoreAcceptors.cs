@@ -71,13 +71,13 @@ public abstract partial class StoreAcceptors(string store, AcceptorPlan plan) : 
     /// cannot be reached.
     /// </summary>
     public IEnumerable<string> Warnings =>
-        Plan.All.Select(place => LossProblem(place.Number)).Append(Trouble).OfType<string>().Concat(Unreached);
+        Plan.All.Select(place => LossProblem(place.Number)).Append(ChangeWarning).OfType<string>().Concat(Unreached);
 
     /// <summary>The memory quota for blocks that are queued for a slow acceptor. All shards share it.</summary>
     internal ByteQuota QueuedVotes { get; } = new(HeapPlan.OfProcess.QueuedVotes);
 
     /// <summary>Why the change of the acceptors that this process carries out is stalled; null if it is not.</summary>
-    internal string? Trouble { get; set; }
+    internal string? ChangeWarning { get; set; }
 
     /// <summary>
     /// How far this process has read the key log, the chain of API key changes: the last slot read, or 0 for none. Repair checks the key

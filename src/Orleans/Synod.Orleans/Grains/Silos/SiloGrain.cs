@@ -42,7 +42,7 @@ internal interface ISiloGrain : IGrainWithStringKey
 
     /// <summary>Returns why no ledger accepts writes; null if some ledger does, or if that cannot be ruled out.</summary>
     [Alias("why-no-writes")]
-    Task<Surrogates.Trouble?> WhyNoWritesAsync();
+    Task<Surrogates.Unavailability?> WhyNoWritesAsync();
 }
 
 /// <summary>
@@ -61,7 +61,7 @@ internal sealed class SiloGrain(
     public async Task<ProcessStatus> ReportAsync(CancellationToken cancellationToken)
     {
         var status = await report.ReadAsync(cancellationToken);
-        return ports.Access?.Trouble is { } keys ? status with { Warnings = [.. status.Warnings, keys] } : status;
+        return ports.Access?.Warning is { } keys ? status with { Warnings = [.. status.Warnings, keys] } : status;
     }
 
     public Task<LedShard[]> LedAsync() => Task.FromResult(shards.LedStatus);
@@ -78,5 +78,5 @@ internal sealed class SiloGrain(
 
     public Task<ShardLag[]?> LagsAsync(string layout) => Task.Run(() => lag.AnswerAsync(layout));
 
-    public async Task<Surrogates.Trouble?> WhyNoWritesAsync() => Surrogates.Trouble.Of(await Task.Run(writes.AnswerAsync));
+    public async Task<Surrogates.Unavailability?> WhyNoWritesAsync() => Surrogates.Unavailability.Of(await Task.Run(writes.AnswerAsync));
 }

@@ -17,7 +17,7 @@ internal sealed class SiloReport(
         .. ports.Warnings().Union(Troubles.Select(trouble => trouble.Text)),
         .. shards.LedHere.SelectMany(shard => shard.Damage).Select(damage => $"{damage}"),
         .. Shard.WarnOfOutages(shards.LedHere),
-        .. WebhookTrouble.WarningsOf(shards.LedHere),
+        .. WebhookWarning.WarningsOf(shards.LedHere),
         .. heartbeats.Warnings,
         .. refused.Warnings,
         .. format.Warnings,

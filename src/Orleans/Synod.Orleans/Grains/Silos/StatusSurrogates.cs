@@ -7,7 +7,7 @@ namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.ProcessStatus")]
 internal record struct ProcessStatusSurrogate(
-    string Name, Trouble? Trouble, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
+    string Name, Unavailability? Unavailability, string? Version, string?[] Acceptors, string? DiskPath, long FreeBytes, LedShard[] Led,
     FollowedSurrogate[] Followed, string[]? Warnings, string[]? Mending, CopiesSurrogate? Copies, string[]? Witnessed, string? Label,
     string[]? MissingVotes);
 
@@ -18,9 +18,9 @@ internal record struct CopiesSurrogate(int[] Numbers, bool SurviveALoss, string 
 /// A nullable form of <see cref="UnavailableException"/>. It is needed because an Orleans converter cannot serialize a null exception.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("synod.Trouble")]
-internal record struct Trouble(UnavailableReason Reason, string Message)
+internal record struct Unavailability(UnavailableReason Reason, string Message)
 {
-    public static Trouble? Of(UnavailableException? why) => why is null ? null : new Trouble(why.Reason, why.Message);
+    public static Unavailability? Of(UnavailableException? why) => why is null ? null : new Unavailability(why.Reason, why.Message);
 
     public readonly UnavailableException Exception => new(Reason, Message);
 }
@@ -30,7 +30,7 @@ internal record struct FollowedSurrogate(LedgerName Ledger, int Shard, ulong Hei
 
 [GenerateSerializer, Immutable, Alias("synod.LedShard")]
 internal record struct LedShardSurrogate(
-    LedgerName Ledger, int Shard, Trouble? Trouble, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting,
+    LedgerName Ledger, int Shard, Unavailability? Unavailability, ulong Height, Timestamp Timestamp, TimeSpan AheadOfClock, int Waiting,
     bool HasJustWoken, Hash256? Hash, Timestamp? Since, ulong FirstSlot);
 
 [GenerateSerializer, Immutable, Alias("synod.ShardLag")]
@@ -55,7 +55,7 @@ internal sealed partial class StatusConverters :
 {
     public ProcessStatus FromSurrogate(ProcessStatusSurrogate surrogate) => Map(
         surrogate,
-        unavailable: surrogate.Trouble?.Exception,
+        unavailable: surrogate.Unavailability?.Exception,
         copies: surrogate.Copies is var (numbers, survive, verdict) ? new([.. numbers.Zip(surrogate.Acceptors)], survive, verdict) : null,
         disk: surrogate.DiskPath is { } path ? new(path, surrogate.FreeBytes) : null,
         followed: [.. surrogate.Followed.Select(followed => (new ShardKey(followed.Ledger, followed.Shard), followed.Height))],
@@ -67,7 +67,7 @@ internal sealed partial class StatusConverters :
         IReadOnlyList<(ShardKey Key, ulong Height)> followed, IReadOnlyList<ShardKey> awaitingRepair);
 
     public ProcessStatusSurrogate ToSurrogate(ProcessStatus value) => new(
-        value.Name, Trouble.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
+        value.Name, Unavailability.Of(value.Unavailable), value.Version, [.. value.Acceptors], value.Disk?.Path, value.Disk?.FreeBytes ?? 0,
         [.. value.Led], FollowedIn(value), [.. value.Warnings], [.. value.Mending],
         value.Copies is var (acceptors, survive, verdict) ? new([.. acceptors.Select(one => one.Number)], survive, verdict) : null,
         [.. value.Witnessed], value.Label, value.MissingVotes?.ToArray());
@@ -75,14 +75,14 @@ internal sealed partial class StatusConverters :
     public LedShard FromSurrogate(LedShardSurrogate surrogate) => Map(
         surrogate,
         key: new(surrogate.Ledger, surrogate.Shard),
-        unavailable: surrogate.Trouble?.Exception,
+        unavailable: surrogate.Unavailability?.Exception,
         term: surrogate.Since is { } since ? new(since, surrogate.FirstSlot) : null);
 
     [MapperRequiredMapping(RequiredMappingStrategy.Target)]
     private partial LedShard Map(LedShardSurrogate surrogate, ShardKey key, UnavailableException? unavailable, LeaderTerm? term);
 
     public LedShardSurrogate ToSurrogate(LedShard value) => new(
-        value.Key.Ledger, value.Key.Number, Trouble.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
+        value.Key.Ledger, value.Key.Number, Unavailability.Of(value.Unavailable), value.Height, value.Timestamp, value.AheadOfClock,
         value.Waiting, value.HasJustWoken, value.Hash, value.Term?.Since, value.Term?.FirstSlot ?? 0);
 
     internal static IReadOnlyList<string> OrEmpty(string[]? lines) => lines ?? [];

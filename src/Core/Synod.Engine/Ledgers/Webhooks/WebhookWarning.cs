@@ -7,12 +7,12 @@ namespace Synod.Engine.Ledgers;
 /// <param name="Warning">
 /// The warning, in whole sentences. It omits the webhook's URL and the receiver's errors, which only administrators may read.
 /// </param>
-public sealed record WebhookTrouble(bool IsDead, string Warning)
+public sealed record WebhookWarning(bool IsDead, string Warning)
 {
     private const int MaxWarnings = 10;
 
     /// <summary>Returns the health warning for a webhook; null if the webhook is healthy.</summary>
-    public static WebhookTrouble? Of(LedgerName ledger, WebhookState state)
+    public static WebhookWarning? Of(LedgerName ledger, WebhookState state)
     {
         var name = state.Webhook.Name;
         var list = $"`synod webhook list --ledger {ledger}`";
@@ -26,7 +26,7 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
             { Failed.Count: > 0 } => $"has events that its receiver refuses. {failed} lists them.",
             _ => null,
         };
-        return trouble is null ? null : new WebhookTrouble(state.Progress.IsDead, $"The webhook '{name}' of '{ledger}' {trouble}");
+        return trouble is null ? null : new WebhookWarning(state.Progress.IsDead, $"The webhook '{name}' of '{ledger}' {trouble}");
     }
 
     /// <summary>
@@ -43,10 +43,10 @@ public sealed record WebhookTrouble(bool IsDead, string Warning)
     /// Returns the health warnings of the webhooks that are stored in the given shards. It reads the shards' in-memory state, so it works
     /// even while a shard is unavailable.
     /// </summary>
-    internal static IEnumerable<WebhookTrouble> Among(IEnumerable<Shard> shards) => shards
+    internal static IEnumerable<WebhookWarning> Among(IEnumerable<Shard> shards) => shards
         .Where(shard => shard.Key.Number == 0)
         .SelectMany(
             shard => WebhookSettings.Read([.. shard.Read(state => state.Settings).Values], WebhookUrls.Undecrypted),
             (shard, state) => Of(shard.Key.Ledger, state))
-        .OfType<WebhookTrouble>();
+        .OfType<WebhookWarning>();
 }
