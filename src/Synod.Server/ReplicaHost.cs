@@ -43,11 +43,11 @@ internal sealed class ReplicaHost : IAsyncDisposable
             Warnings = () => [.. Store.Warnings, .. _monitor.Warnings],
             Witness = options.Cosign is { } name ? (name, directory) : null,
         };
-        Follower = new ReadReplica(ports, trusted, new ShardOptions(options), logs);
-        _gauges = new ReplicaGauges(Follower);
+        Replica = new ReadReplica(ports, trusted, new ShardOptions(options), logs);
+        _gauges = new ReplicaGauges(Replica);
     }
 
-    public ReadReplica Follower { get; }
+    public ReadReplica Replica { get; }
 
     public SqliteStoreDirectory Store => _directory.Store;
 
@@ -79,7 +79,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
                 await directory.KeepDeletedAsync();
             }
 
-            await host.Follower.LoadAsync();
+            await host.Replica.LoadAsync();
             return host;
         }
         catch
@@ -90,7 +90,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
     }
 
     /// <summary>Begins to follow.</summary>
-    public void Start() => _running = Task.Run(() => Follower.RunAsync(_stop.Token));
+    public void Start() => _running = Task.Run(() => Replica.RunAsync(_stop.Token));
 
     public async ValueTask DisposeAsync()
     {
@@ -98,7 +98,7 @@ internal sealed class ReplicaHost : IAsyncDisposable
         _monitor.Dispose();
         await _stop.CancelAsync();
         await _running;
-        await Follower.EndAsync();
+        await Replica.EndAsync();
         await _directory.DisposeAsync();
         _http.Dispose();
         _stop.Dispose();

@@ -28,7 +28,7 @@ public sealed class SynodServer : IAsyncDisposable
     private Store? _store;
 
     // Null without --follow.
-    private ReplicaHost? _follower;
+    private ReplicaHost? _replicaHost;
 
     // Both null without --member-port.
     private MemberNetwork? _network;
@@ -38,11 +38,12 @@ public sealed class SynodServer : IAsyncDisposable
     {
         _host = new GatewayHost(options, options.Urls, output);
         _app = _host.Build(
-            Name, _starting, new LastBackup(() => _store?.BackupNote ?? _follower?.BackupNote), builder => Configure(builder, options.Log));
+            Name, _starting, new LastBackup(() => _store?.BackupNote ?? _replicaHost?.BackupNote),
+            builder => Configure(builder, options.Log));
         _app.MapImportPreview();
         if (options.Cosign is not null)
         {
-            WitnessEndpoints.Map(_app, () => _follower?.Follower.Witness);
+            WitnessEndpoints.Map(_app, () => _replicaHost?.Replica.Witness);
         }
 
         _output = output;
@@ -156,7 +157,7 @@ public sealed class SynodServer : IAsyncDisposable
             await backend.DisposeAsync();
         }
 
-        if (Interlocked.Exchange(ref _follower, null) is { } follower)
+        if (Interlocked.Exchange(ref _replicaHost, null) is { } follower)
         {
             await follower.DisposeAsync();
         }
@@ -244,26 +245,26 @@ public sealed class SynodServer : IAsyncDisposable
     {
         var own = options.PublicUrl is { } url ? [url] : Addresses;
         var isNew = DirectoryStore.CheckIsNew(options.Data, options.MustExist);
-        _follower = await ReplicaHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILoggerFactory>());
+        _replicaHost = await ReplicaHost.OpenAsync(options, _host.Access, own, _app.Services.GetRequiredService<ILoggerFactory>());
         if (isNew)
         {
             await _output.WriteLineAsync(Store.CreationNotice);
         }
 
-        await _host.OpenAccessAsync(new AccessFile(_follower.Store.Root), _follower.Store.Signer, CancellationToken.None);
-        foreach (var warning in _follower.Follower.Warnings)
+        await _host.OpenAccessAsync(new AccessFile(_replicaHost.Store.Root), _replicaHost.Store.Signer, CancellationToken.None);
+        foreach (var warning in _replicaHost.Replica.Warnings)
         {
             await _output.WriteLineAsync("Warning: " + warning);
         }
 
-        await _output.WriteLineAsync($"Data in {_follower.Store.Root}, a copy of {string.Join(" or ", options.Follows)}");
-        if (_follower.Follower.Witness is { Key: var key })
+        await _output.WriteLineAsync($"Data in {_replicaHost.Store.Root}, a copy of {string.Join(" or ", options.Follows)}");
+        if (_replicaHost.Replica.Witness is { Key: var key })
         {
             await _output.WriteLineAsync($"witness {key.Name} {key} {own.First().TrimEnd('/')}{WitnessEndpoints.Prefix}");
         }
 
-        _starting.Open(_follower.Follower);
-        _follower.Start();
+        _starting.Open(_replicaHost.Replica);
+        _replicaHost.Start();
     }
 
     private async Task<OpenLedgers> OpenStoreAsync(ServerOptions options, CancellationToken cancellationToken)

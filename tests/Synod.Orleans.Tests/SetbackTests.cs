@@ -32,7 +32,7 @@ public sealed class SetbackTests : IDisposable
             await using var successor = await SynodServer.StartAsync(
                 new(_scratch["again"], "http://127.0.0.1:0"), TextWriter.Null, default);
 
-            await old.Ledgers.RunAsync(Bank.Name, new NoteFollower(successor.Addresses.Single()), default);
+            await old.Ledgers.RunAsync(Bank.Name, new NoteReplica(successor.Addresses.Single()), default);
 
             await Eventually.TrueAsync(() => old.Ledgers.Health.Unavailable?.Reason == UnavailableReason.Fenced);
             var refused = await Assert.ThrowsAsync<UnavailableException>(() => Bank.SubmitAsync(old.Grains, Bank.Pay("late")));

@@ -31,7 +31,7 @@ public sealed partial class LeaderStandby(
     // The newest process when the ledgers were opened. Only an even newer process takes them over.
     private long _newest;
 
-    private bool _hasAskedFollowers;
+    private bool _hasAskedReplicas;
 
     // Null while this process stands by.
     private volatile OpenLedgers? _open;
@@ -74,7 +74,7 @@ public sealed partial class LeaderStandby(
     /// <summary>The same, with a step that may write to the ledgers before any request does.</summary>
     internal async Task ServeAsync(Func<ILedgerService, Task> prepareAsync, CancellationToken cancellationToken)
     {
-        await WatchFollowersAsync(cancellationToken);
+        await WatchReplicasAsync(cancellationToken);
         await prepareAsync(_open!.Ledgers);
         shown.Open(_open.Ledgers);
         _looking = LookAlwaysAsync(_stop.Token);
@@ -169,18 +169,18 @@ public sealed partial class LeaderStandby(
         }
     }
 
-    private async Task WatchFollowersAsync(CancellationToken cancellationToken)
+    private async Task WatchReplicasAsync(CancellationToken cancellationToken)
     {
         try
         {
             // Only the first round of a process is waited for.
-            if (!_hasAskedFollowers)
+            if (!_hasAskedReplicas)
             {
-                await _open!.Ledgers.AskFollowersAsync(cancellationToken);
+                await _open!.Ledgers.AskReplicasAsync(cancellationToken);
             }
 
-            _hasAskedFollowers = true;
-            _open!.Ledgers.WatchFollowers(time, why => _replaced.TrySetResult(why));
+            _hasAskedReplicas = true;
+            _open!.Ledgers.WatchReplicas(time, why => _replaced.TrySetResult(why));
         }
         catch (UnavailableException e) when (e.Reason == UnavailableReason.Standby)
         {
@@ -201,7 +201,7 @@ public sealed partial class LeaderStandby(
         try
         {
             await OpenAsync(stop);
-            await WatchFollowersAsync(stop);
+            await WatchReplicasAsync(stop);
             shown.Open(_open!.Ledgers);
             LogLeading();
             return true;

@@ -32,7 +32,7 @@ public sealed class StartingLedgers : ILedgerService, IServiceHealth, IServiceFa
 
     ServiceRole? IServiceHealth.Role => Progress?.Role;
 
-    IReadOnlyList<ReplicaReport> IServiceHealth.Followers => _opened?.Health.Followers ?? [];
+    IReadOnlyList<ReplicaReport> IServiceHealth.ReplicaReports => _opened?.Health.ReplicaReports ?? [];
 
     bool? IServiceHealth.IsFollowing => _opened?.Health.IsFollowing;
 

@@ -29,7 +29,7 @@ public sealed class HttpReplicaProbe(TimeSpan? timeout = null) : IReplicaProbe
     public async Task<string?> GetAsync(string url, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout ?? Timeouts.FollowerProbe);
+        limit.CancelAfter(timeout ?? Timeouts.ReplicaProbe);
         try
         {
             return await Http.Value.GetStringAsync(new Uri(url), limit.Token);

@@ -84,7 +84,7 @@ public abstract class Store : IAsyncDisposable
         new(Acceptors, Index, Signer, new CryptographicEntropy(), time, Origin)
         {
             Checkpoints = Checkpoints,
-            Followers = new HttpReplicaProbe(),
+            ReplicaProbe = new HttpReplicaProbe(),
             Format = Format,
             Mending = Mending,
             Warnings = () => AllWarnings,

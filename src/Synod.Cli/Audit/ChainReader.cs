@@ -13,7 +13,7 @@ internal sealed class ChainReader(SynodClient client, CancellationToken cancella
     public const int UsuallyAhead = 8;
 
     // The newest blocks are read one by one. In a page the service would sign each of them, perhaps in a key vault.
-    private const ulong ReadSingly = ShardReads.SignedForFollowers + BlockPage.MaxBlocks;
+    private const ulong ReadSingly = ShardReads.SignedForReplicas + BlockPage.MaxBlocks;
 
     /// <summary>The shard's newest checkpoint: the chain is read up to the block that it signs, while the shard goes on.</summary>
     /// <exception cref="SynodProtocolException">The service's answer is not a checkpoint.</exception>

@@ -127,7 +127,7 @@ internal sealed class BackupAudit
         (Run, Session) = Audit();
         CutToConsistency();
         RequireValid();
-        Run.AddFollowersOf(whole);
+        Run.AddReplicasOf(whole);
 
         // Otherwise a retired key would sign a second successor.
         if (isReplacement && DroppedChange is { } dropped)
@@ -188,7 +188,7 @@ internal sealed class BackupAudit
 
         var uncut = Run;
         (Run, Session) = Audit();
-        Run.AddFollowersOf(uncut);
+        Run.AddReplicasOf(uncut);
     }
 
     private BlockHeader? LastChangeAfter(RestoreRun cut) =>

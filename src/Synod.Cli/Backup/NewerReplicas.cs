@@ -11,12 +11,12 @@ namespace Synod.Cli;
 internal sealed class NewerReplicas(RestoreRun backup, ICheckpointSigner? signer, TimeProvider clock)
 {
     /// <summary>The probe of a command, which asks only once and has more time than a start.</summary>
-    public static HttpReplicaProbe Probe { get; } = new(Timeouts.CommandFollowerProbe);
+    public static HttpReplicaProbe Probe { get; } = new(Timeouts.CommandReplicaProbe);
 
     /// <summary>The read replicas that have later blocks or may have them.</summary>
     public async Task<NewerReplica[]> FindAsync(CancellationToken cancellationToken) =>
     [
-        .. (await Task.WhenAll(backup.Followers.Select(noted => AskAsync(noted.Key, noted, cancellationToken)))).OfType<NewerReplica>(),
+        .. (await Task.WhenAll(backup.Replicas.Select(noted => AskAsync(noted.Key, noted, cancellationToken)))).OfType<NewerReplica>(),
     ];
 
     private async Task<NewerReplica?> AskAsync(string address, IEnumerable<LedgerName> ledgers, CancellationToken cancellationToken)

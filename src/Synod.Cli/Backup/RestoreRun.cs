@@ -23,7 +23,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     private readonly List<SleepingHead> _heads = [];
     private readonly Dictionary<ShardKey, ulong[]> _unrecorded = [];
     // A note without a ledger stands for all.
-    private readonly HashSet<(string Address, LedgerName? Ledger)> _followers = [];
+    private readonly HashSet<(string Address, LedgerName? Ledger)> _replicas = [];
 
     /// <summary>The encrypted signing key, if the backup has one.</summary>
     public string KeyFile { get; } = Path.Combine(folder.Root, SigningKeyFile.Name);
@@ -38,7 +38,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     public IReadOnlyList<BlockHeader> SignerChanges => _signerChanges;
 
     /// <summary>The addresses of read replicas, each with the ledgers that have noted it.</summary>
-    public ILookup<string, LedgerName> Followers => _followers
+    public ILookup<string, LedgerName> Replicas => _replicas
         .SelectMany(
             one => one.Ledger is { } ledger ? [ledger] : _signers.Keys.Select(shard => shard.Ledger).Except([LedgerName.Directory]),
             (one, ledger) => (one.Address, Ledger: ledger))
@@ -71,7 +71,7 @@ internal sealed class RestoreRun(BackupFolder folder)
     public IReadOnlyDictionary<ShardKey, ulong> AheadOfList => _aheadOfList;
 
     /// <summary>Adds the read replicas that the backup named before it was cut.</summary>
-    public void AddFollowersOf(RestoreRun whole) => _followers.UnionWith(whole._followers);
+    public void AddReplicasOf(RestoreRun whole) => _replicas.UnionWith(whole._replicas);
 
     /// <summary>SHA-256 of all blocks that a restore writes, in hex.</summary>
     public string Hash()
@@ -287,8 +287,8 @@ internal sealed class RestoreRun(BackupFolder folder)
         if (session.AuditOf(shard) is { Signers.Members: null } audit)
         {
             _signers.Add(shard, audit.Signers);
-            _followers.UnionWith(KnownFollower.In(audit.Settings)
-                .Select(known => (known.Follower.Address, known.Follower.IsOfAll ? default(LedgerName?) : shard.Ledger)));
+            _replicas.UnionWith(KnownReplica.In(audit.Settings)
+                .Select(known => (known.Replica.Address, known.Replica.IsOfAll ? default(LedgerName?) : shard.Ledger)));
             if (shard != ShardKey.Directory && audit.Shards == 1)
             {
                 var due = audit.NextExpiry ?? Timestamp.Max;

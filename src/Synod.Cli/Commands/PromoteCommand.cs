@@ -70,7 +70,7 @@ internal static class PromoteCommand
             }
             else
             {
-                await PromoteFollowerAsync(session, setback, path, original, session.Get(stopped));
+                await PromoteReplicaAsync(session, setback, path, original, session.Get(stopped));
             }
         });
     }
@@ -112,7 +112,7 @@ internal static class PromoteCommand
         }
     }
 
-    private static async Task PromoteFollowerAsync(
+    private static async Task PromoteReplicaAsync(
         CommandSession session, DataLossOptions setback, string path, string? original, bool isSourceStopped)
     {
         if (!ReplicaDirectory.IsAt(path))
@@ -123,7 +123,7 @@ internal static class PromoteCommand
         var format = SqliteStoreDirectory.ReadFormat(path);
         await using var directory = await ReplicaDirectory.OpenOrCreateAsync(path, session.Host.Clock);
         FormatOptions.NoteRaise(session, format);
-        var (heads, origin, begun) = await WithFollowerAsync(directory, session.Host.Clock, async follower =>
+        var (heads, origin, begun) = await WithReplicaAsync(directory, session.Host.Clock, async follower =>
         {
             var copied = await follower.ListCopiedAsync();
             if (copied[0].Height == 0)
@@ -212,7 +212,7 @@ internal static class PromoteCommand
         {
             // An application answers only the first question.
             if (await NewerReplicas.Probe.GetAsync(source + "/health/ready", session.Cancel) is not null
-                && (await NewerReplicas.Probe.AskAsync(source, session.Cancel)).Role is not { IsFollower: true })
+                && (await NewerReplicas.Probe.AskAsync(source, session.Cancel)).Role is not { IsReplica: true })
             {
                 dangers.Add((
                     $"The source {source} is still serving, and any writes that it accepts from now on will be lost.",
@@ -228,7 +228,7 @@ internal static class PromoteCommand
         return dangers;
     }
 
-    private static async Task<T> WithFollowerAsync<T>(ReplicaDirectory directory, TimeProvider clock, Func<ReadReplica, Task<T>> use)
+    private static async Task<T> WithReplicaAsync<T>(ReplicaDirectory directory, TimeProvider clock, Func<ReadReplica, Task<T>> use)
     {
         var follower = new ReadReplica(directory.PortsFor([], clock), [], new ShardOptions(), NullLoggerFactory.Instance);
         try

@@ -143,7 +143,7 @@ internal static class RestoreCommand
 
     private static async Task<NewerReplica[]> AskReplicasAsync(CommandSession session, RestoreRun run, OriginalKey original)
     {
-        if (run.Followers.Count == 0)
+        if (run.Replicas.Count == 0)
         {
             return [];
         }

@@ -33,7 +33,7 @@ public class ClusterStatusTests
             Assert.All(status.Shards, shard => Assert.Null(shard.Unavailable));
 
             // All silos follow the list of ledgers.
-            Assert.Equal(2, status.Shards[^1].Followers.Count);
+            Assert.Equal(2, status.Shards[^1].Standbys.Count);
         }
 
         // The stopped silo's shards have no leader for a moment. The status request activates them.

@@ -34,7 +34,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
         await _cluster.OpenBankAsync();
         var places = Get<ShardLocations>(_cluster.Silos[0]);
         _leader = _cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.LeaderOf($"{Key}")));
-        _follower = _cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.FollowerOf($"{Key}")));
+        _follower = _cluster.Silos.Single(silo => silo.SiloAddress.Equals(places.StandbyOf($"{Key}")));
         _third = _cluster.Silos.Except([_leader, _follower]).Single();
         await UntilFollowsAsync(_follower);
     }

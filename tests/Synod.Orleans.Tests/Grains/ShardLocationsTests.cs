@@ -96,7 +96,7 @@ public class ShardPlacesTests
     public void The_two_silos_of_a_shard_change_places_while_its_first_is_demoted()
     {
         var places = new Members(Silo(1), Silo(2), Silo(3)).SeenFrom(Silo(1));
-        var before = Keys.Select(key => (Leader: places.LeaderOf(key), Follower: places.FollowerOf(key))).ToArray();
+        var before = Keys.Select(key => (Leader: places.LeaderOf(key), Follower: places.StandbyOf(key))).ToArray();
         var moved = places.Moved;
         places.BeginCall(Keys.First(key => Silo(2).Equals(places.LeaderOf(key))), out var toDemoted);
         places.BeginCall(Keys.First(key => Silo(3).Equals(places.LeaderOf(key))), out var toOther);
@@ -105,7 +105,7 @@ public class ShardPlacesTests
 
         Assert.Equal(
             before.Select(both => Silo(2).Equals(both.Leader) ? (both.Follower, both.Leader) : both),
-            Keys.Select(key => (places.LeaderOf(key), places.FollowerOf(key))));
+            Keys.Select(key => (places.LeaderOf(key), places.StandbyOf(key))));
         Assert.Equal((true, true, false), (moved.IsCompleted, IsAbandoned(toDemoted), IsAbandoned(toOther)));
     }
 

@@ -135,7 +135,7 @@ public sealed class PromotionTests : IDisposable
         await using var store = DirectoryStore.Open(Old, null, null);
         await using var source = store.CreateLedgers(TimeProvider.System, NullLoggerFactory.Instance);
         await source.StartAsync(default);
-        Assert.True(await source.RunAsync(LedgerName.Parse("shop"), new NoteFollower(follower.Addresses.Single()), default));
+        Assert.True(await source.RunAsync(LedgerName.Parse("shop"), new NoteReplica(follower.Addresses.Single()), default));
         return follower;
     }
 }

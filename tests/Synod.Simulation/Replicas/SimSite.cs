@@ -80,7 +80,7 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
 
         var ports = new HostPorts(
             [StoredAcceptor.Over(votes)], _index, Keys, entropy, process.Time, _timeline.PrefixOf(SimSource.Origin));
-        var ledgers = new LocalLedgers(ports with { Followers = this }, options, logs);
+        var ledgers = new LocalLedgers(ports with { ReplicaProbe = this }, options, logs);
         Ledgers = ledgers;
         process.Run(() => ServeAsync(process, ledgers));
         return this;
@@ -116,15 +116,15 @@ internal sealed class SimSite(SetbacksSimulation run, string name, SlotDisk disk
         try
         {
             await ledgers.StartAsync(CancellationToken.None);
-            await ledgers.AskFollowersAsync(CancellationToken.None);
-            ledgers.WatchFollowers(process.Time, _ => IsFenced = true);
+            await ledgers.AskReplicasAsync(CancellationToken.None);
+            ledgers.WatchReplicas(process.Time, _ => IsFenced = true);
             isWatched = true;
             await ledgers.RunAsync(new CreateAndOpenLedger(new(Topology.Ledger, run.Shards)), CancellationToken.None);
             await SubmitAsync(ledgers, [.. Enumerable.Range(0, Accounts)
                 .Select(n => new OpenAccount(AccountOf(n), Asset.Parse("USD/2")) { Overdraft = Overdraft.Unlimited })]);
             while (!run.IsEnding)
             {
-                await ledgers.RunAsync(Topology.Ledger, new NoteFollower(run.Follower.Name), CancellationToken.None);
+                await ledgers.RunAsync(Topology.Ledger, new NoteReplica(run.Follower.Name), CancellationToken.None);
                 await PayAsync(ledgers);
                 if (_random.Chance(0.25))
                 {

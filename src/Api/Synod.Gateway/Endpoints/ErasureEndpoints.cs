@@ -35,7 +35,7 @@ internal static class ErasureEndpoints
     private static async Task<IResult> EraseAsync(GatewayCall call, LedgerName ledger, MetadataOwner owner)
     {
         var erasure = await call.RunAsync(new EraseLedgerMetadata(ledger, owner)) ?? throw new ProblemException(NotFound(ledger, owner));
-        IReadOnlyList<KnownFollower> known;
+        IReadOnlyList<KnownReplica> known;
         try
         {
             known = await call.RunAsync(new ListReplicas(ledger, OnlyRecent: true));

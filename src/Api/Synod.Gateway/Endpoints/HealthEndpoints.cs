@@ -137,7 +137,7 @@ internal static class StatusEndpoints
         return Answers.Json(ResponseMapper.Of(status, await here, [.. warnings.OfType<string>()]) with
         {
             LastBackup = backup,
-            Followers = ledgers.Health.Followers is { Count: > 0 } followers ? [.. followers.Select(ResponseMapper.Of)] : null,
+            Followers = ledgers.Health.ReplicaReports is { Count: > 0 } followers ? [.. followers.Select(ResponseMapper.Of)] : null,
             Following = ledgers.Health.IsFollowing,
         });
     }

@@ -103,7 +103,7 @@ public static class ReplicaEndpoints
         if (call.Caller.May(Right.Follow, ledger))
         {
             var readsAll = call.Caller.May(Right.Follow, null);
-            var isNoted = await call.RunAsync(new RegisterReplica(ledger, new NoteFollower(address), readsAll));
+            var isNoted = await call.RunAsync(new RegisterReplica(ledger, new NoteReplica(address), readsAll));
             if (isNoted && !call.Options.IsFollower)
             {
                 // Escaped, since a header is ASCII and a host name need not be.
@@ -129,7 +129,7 @@ public static class ReplicaEndpoints
     }
 
     private static IResult ShowRole(ILedgerService ledgers) => ledgers.Health.Role is { } role
-        ? Answers.Json(new RoleBody(role.IsFollower ? "follower" : "service", role.Origin, role.Key, role.NewestBlock))
+        ? Answers.Json(new RoleBody(role.IsReplica ? "follower" : "service", role.Origin, role.Key, role.NewestBlock))
         : Unready;
 
     private static async Task<IResult> CheckpointsAsync(string ledger, ILedgerService ledgers, TimeProvider time, HttpContext http)

@@ -58,9 +58,9 @@ internal static partial class ResponseMapper
     [UserMapping]
     private static ShardDetails Of(ShardStatus shard) => new(
         shard.Key.Ledger, shard.Key.Number, StateOf(shard.Unavailable), shard.Unavailable?.Message, shard.Leader,
-        shard.Led?.Height ?? shard.Followers.Max(follower => follower.Height), shard.Led?.Timestamp,
+        shard.Led?.Height ?? shard.Standbys.Max(follower => follower.Height), shard.Led?.Timestamp,
         (long)(shard.Led?.AheadOfClock.TotalSeconds ?? 0), shard.Led?.Waiting ?? 0,
-        [.. shard.Followers.Select(follower => new FollowerDetails(follower.Name, follower.Height, follower.Behind))])
+        [.. shard.Standbys.Select(follower => new FollowerDetails(follower.Name, follower.Height, follower.Behind))])
     {
         LedSince = shard.Led?.Term?.Since,
         LedFrom = shard.Led?.Term?.FirstSlot,

@@ -32,7 +32,7 @@ internal static partial class ResponseMapper
         var (by, name) = Of(begun?.By ?? AuthorId.None, keys);
         return new(
             status.Deletion.Name, status.Deletion.State, by, name, begun?.At, begun?.PurgeAfter, [.. status.Deletion.Ends.Select(Of)],
-            status.MissingAcceptors, status.RetiredAcceptors, status.Followers);
+            status.MissingAcceptors, status.RetiredAcceptors, status.Replicas);
     }
 
     public static FinalCheckpoint Of(ShardEnd end) => new(

@@ -44,7 +44,7 @@ public sealed partial class LedgerShards(
     internal SemaphoreSlim LongStatements { get; } = new(1);
 
     /// <summary>Allows only one update at a time of the configuration entries that list the ledger's known read replicas.</summary>
-    internal SemaphoreSlim NotingFollower { get; } = new(1);
+    internal SemaphoreSlim NotingReplica { get; } = new(1);
 
     /// <summary>The shard that an account is on.</summary>
     public IShard ShardOf(AccountId account) => shards[info.Layout.ShardOf(account)];

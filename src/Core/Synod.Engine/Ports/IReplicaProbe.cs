@@ -11,7 +11,7 @@ public interface IReplicaProbe
     /// <summary>
     /// Asks the process at an address for its role: whether it is a read replica or takes writes. A timeout or a failure is reported in the
     /// result: the call throws only if it is cancelled. A server waits for the response no longer than
-    /// <see cref="Timeouts.FollowerProbe"/>.
+    /// <see cref="Timeouts.ReplicaProbe"/>.
     /// </summary>
     Task<ReplicaReport> AskAsync(string address, CancellationToken cancellationToken);
 }
@@ -26,23 +26,23 @@ public interface IReplicaProbe
 public sealed record ReplicaReport(string Address, ServiceRole? Role, string? KeyChanges);
 
 /// <summary>A process's public description of itself: whether it is a read replica, and which history it has.</summary>
-/// <param name="IsFollower">False for a service, which takes writes.</param>
+/// <param name="IsReplica">False for a service, which takes writes.</param>
 /// <param name="Origin">
 /// The common prefix of the names (origins) in its shards' checkpoints. It includes the timeline, which identifies the history after a
 /// recovery with data loss.
 /// </param>
 /// <param name="Key">The id of the key that signs its list of ledgers, in hex.</param>
 /// <param name="NewestBlock">The time of the newest block that it holds.</param>
-public sealed record ServiceRole(bool IsFollower, string Origin, string Key, Timestamp NewestBlock)
+public sealed record ServiceRole(bool IsReplica, string Origin, string Key, Timestamp NewestBlock)
 {
     /// <summary>
     /// Builds a process's description of itself from the chains that it has open; null if the ledger list is not open yet.
     /// </summary>
-    internal static ServiceRole? Of(bool isFollower, IEnumerable<ChainSummary> held)
+    internal static ServiceRole? Of(bool isReplica, IEnumerable<ChainSummary> held)
     {
         var chains = held.ToArray();
         return ChainSummary.KeyOfLedgerList(chains) is { } key && ShardOrigin.TryParse(key.Name, out var origin)
-            ? new ServiceRole(isFollower, origin.Prefix, $"{key.KeyId:x8}", chains.Max(chain => chain.NewestBlock))
+            ? new ServiceRole(isReplica, origin.Prefix, $"{key.KeyId:x8}", chains.Max(chain => chain.NewestBlock))
             : null;
     }
 }

@@ -106,7 +106,7 @@ public sealed partial class ReadReplica : LedgerService
     {
         get
         {
-            var role = ServiceRole.Of(isFollower: true, Shards.Select(shard => shard.Read(ChainSummary.Of)));
+            var role = ServiceRole.Of(isReplica: true, Shards.Select(shard => shard.Read(ChainSummary.Of)));
             return _rows.Newest is { } closed && closed.Time > role?.NewestBlock ? role with { NewestBlock = closed.Time } : role;
         }
     }

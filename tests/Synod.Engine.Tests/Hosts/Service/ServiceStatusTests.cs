@@ -203,7 +203,7 @@ public class ServiceStatusTests
             new("d", null) { Followed = [(key, 10)] }]);
 
         Assert.Equal("b", status.Shards[0].Leader);
-        Assert.Equal([("c", 5ul), ("d", 0ul)], status.Shards[0].Followers.Select(follower => (follower.Name, follower.Behind)));
+        Assert.Equal([("c", 5ul), ("d", 0ul)], status.Shards[0].Standbys.Select(follower => (follower.Name, follower.Behind)));
         Assert.Null(status.Shards[1].Leader);
         Assert.NotNull(status.Shards[1].Unavailable);
     }

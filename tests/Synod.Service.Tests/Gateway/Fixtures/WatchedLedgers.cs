@@ -90,7 +90,7 @@ internal sealed class WatchedLedgers : ILedgerService, IServiceHealth, IAsyncDis
 
     public ServiceRole? Role => null;
 
-    public IReadOnlyList<ReplicaReport> Followers => [];
+    public IReadOnlyList<ReplicaReport> ReplicaReports => [];
 
     public bool? IsFollowing => null;
 

@@ -45,7 +45,7 @@ internal sealed partial class Fencing(
     private readonly TaskCompletionSource _asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly BackgroundFailures _failures = new(log);
     private volatile string? _fence;
-    private volatile ReplicaReport[] _followers = [];
+    private volatile ReplicaReport[] _replicaReports = [];
     private volatile string[] _warnings = [];
 
     // The addresses of the read replicas that this process's ledgers listed at the last round.
@@ -76,13 +76,13 @@ internal sealed partial class Fencing(
     public UnavailableException? Fence => _fence is { } why ? new UnavailableException(UnavailableReason.Fenced, why) : null;
 
     /// <summary>The read replicas' responses in the last round. A response that came from this service itself is left out.</summary>
-    public IReadOnlyList<ReplicaReport> Followers => _followers;
+    public IReadOnlyList<ReplicaReport> ReplicaReports => _replicaReports;
 
     /// <summary>The health warnings of fencing: the reason for a fence, the warnings of the last round, and a failure to poll.</summary>
     public IEnumerable<Trouble> Troubles => [.. Trouble.Of(BackgroundWork.Fencing, _warnings.Prepend(_fence)), .. _failures.Troubles];
 
     /// <inheritdoc cref="IServiceHealth.Role"/>
-    public ServiceRole? Role => ServiceRole.Of(isFollower: false, Held.Select(chain => chain.Observe(ChainSummary.Of)));
+    public ServiceRole? Role => ServiceRole.Of(isReplica: false, Held.Select(chain => chain.Observe(ChainSummary.Of)));
 
     private IEnumerable<ShardChain> Held => led().Select(shard => shard.Chain).Concat(followed().Select(follower => follower.Chain));
 
@@ -250,11 +250,11 @@ internal sealed partial class Fencing(
 
     private string Explain(ReplicaReport successor, VerifierKey key) => successor.Role switch
     {
-        { IsFollower: true } role when role.Origin == origin =>
+        { IsReplica: true } role when role.Origin == origin =>
             $"The read replica {successor.Address} has a change of the signing key {key.KeyId:x8} that this store lacks: this store is "
             + "older than the read replica's copy, as after a restore. If no other service runs, stop the read replica, and run there "
             + "'synod promote --data DIR --after-loss', with --key and the newer key, or with --lost.",
-        { IsFollower: true } role =>
+        { IsReplica: true } role =>
             $"The read replica {successor.Address} follows {role.Origin}, which has replaced this store. Use that service.",
         _ => $"The read replica {successor.Address} was promoted, and has replaced the signing key {key.KeyId:x8} of this store. "
             + "Use that service: whatever this one signed from now on would be refused.",
@@ -264,14 +264,15 @@ internal sealed partial class Fencing(
     // this service is a promoted read replica, its own address is still registered, and so it polls itself.
     private void Report(ReplicaReport[] answers, ChainSummary[] ledgers, string?[] failures)
     {
-        var own = answers.Any(answer => answer.Role is { IsFollower: false }) ? Role : null;
-        _followers = [.. answers.Where(one => one.Role is not { IsFollower: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
+        var own = answers.Any(answer => answer.Role is { IsReplica: false }) ? Role : null;
+        _replicaReports =
+            [.. answers.Where(one => one.Role is not { IsReplica: false } role || (role.Origin, role.Key) != (origin, own?.Key))];
         Warn([
-            .. _followers.Where(one => one.Role is { IsFollower: false } && _fence is null).Select(one =>
+            .. _replicaReports.Where(one => one.Role is { IsReplica: false } && _fence is null).Select(one =>
                 $"The read replica {one.Address} says that it is a service now, {one.Role!.Origin} with the key {one.Role.Key}. "
                 + "If it was promoted in this one's place, stop this one: both take writes."),
-            .. ledgers.Where(ledger => KnownFollower.In(ledger.Settings.Values).Count() >= KnownFollower.MostOfLedger).Take(1)
-                .Select(full => $"The ledger {full.Shard.Ledger} has reached the limit of {KnownFollower.MostOfLedger} known read "
+            .. ledgers.Where(ledger => KnownReplica.In(ledger.Settings.Values).Count() >= KnownReplica.MostOfLedger).Take(1)
+                .Select(full => $"The ledger {full.Shard.Ledger} has reached the limit of {KnownReplica.MostOfLedger} known read "
                     + "replicas. A new one is recorded only after another was silent for a month, and cannot fence this service until "
                     + "then."),
             .. failures.OfType<string>(),
@@ -354,8 +355,8 @@ internal sealed partial class Fencing(
     private static string[] AddressesIn(IEnumerable<Setting> settings) =>
     [
         // All ledgers have the same few registrations, so remove the duplicates before parsing.
-        .. KnownFollower.In(settings.DistinctBy(setting => (setting.Name, setting.Value)))
-            .Select(known => known.Follower.Address).Distinct().Order(StringComparer.Ordinal),
+        .. KnownReplica.In(settings.DistinctBy(setting => (setting.Name, setting.Value)))
+            .Select(known => known.Replica.Address).Distinct().Order(StringComparer.Ordinal),
     ];
 
     // Finds a key change in the response that is signed with the given key. The signature ensures that no read replica can stop the service

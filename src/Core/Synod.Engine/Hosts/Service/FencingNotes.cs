@@ -64,8 +64,8 @@ internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, Time
             return null;
         }
 
-        var addresses = KnownFollower.In(listed).Select(one => one.Follower.Address);
-        var added = KnownFollower.In(others).ExceptBy(addresses, one => one.Follower.Address);
+        var addresses = KnownReplica.In(listed).Select(one => one.Replica.Address);
+        var added = KnownReplica.In(others).ExceptBy(addresses, one => one.Replica.Address);
         Setting[] all = [.. listed, .. added.Select(one => one.Setting)];
         if (all.Length > listed.Length)
         {
@@ -96,7 +96,7 @@ internal sealed class FencingNotes(IStoreAcceptors store, TimeSpan timeout, Time
     private static Setting[] ListOf(Shard leader)
     {
         var settings = leader.Read(state => state.Settings).Values;
-        return [.. KnownFollower.In(settings).Select(one => one.Setting), .. settings.Where(one => one.Name == Fencing.SettingName)];
+        return [.. KnownReplica.In(settings).Select(one => one.Setting), .. settings.Where(one => one.Name == Fencing.SettingName)];
     }
 
     // Reads the saved copy of the list of read replicas, but only if no other leader has taken the ledger over since it was written. A

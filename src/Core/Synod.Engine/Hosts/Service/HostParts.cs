@@ -98,7 +98,7 @@ internal sealed class HostParts
     public Fencing? CreateFencing(
         Func<IEnumerable<Shard>> led, Func<IEnumerable<ShardStandby>> standbys, Func<CancellationToken, Task<LedgerService>> reach)
     {
-        if (Ports.Followers is not { } probe)
+        if (Ports.ReplicaProbe is not { } probe)
         {
             return null;
         }

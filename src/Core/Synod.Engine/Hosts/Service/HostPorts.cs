@@ -43,7 +43,7 @@ public record HostPorts(
     /// <summary>
     /// Asks the read replicas whether one of them was promoted and has replaced this store; null for a store without read replicas.
     /// </summary>
-    public IReplicaProbe? Followers { get; init; }
+    public IReplicaProbe? ReplicaProbe { get; init; }
 
     /// <summary>The witnesses that cosign the service's checkpoints; null for a service that has none.</summary>
     public IWitnesses? Witnesses { get; init; }

@@ -32,7 +32,7 @@ public interface IServiceHealth
     ServiceRole? Role { get; }
 
     /// <summary>The latest responses of the registered read replicas, which <see cref="Fencing"/> polls.</summary>
-    IReadOnlyList<ReplicaReport> Followers { get; }
+    IReadOnlyList<ReplicaReport> ReplicaReports { get; }
 
     /// <summary>
     /// For a read replica, true if it has a source for every ledger that it copies. Null if this process is not a read replica.

@@ -39,7 +39,7 @@ public sealed partial class LedgerDeletions
     public ValueTask<DeletionStatus> FindAsync(LedgerName ledger, CancellationToken cancellationToken) => ServiceAnswer.OfAsync(async () =>
     {
         var listed = await ReadAsync(ledger, cancellationToken);
-        return await StatusOfAsync(DeletionOf(listed), await FollowersAsync(listed, cancellationToken), cancellationToken);
+        return await StatusOfAsync(DeletionOf(listed), await ReplicasOfAsync(listed, cancellationToken), cancellationToken);
     });
 
     /// <summary>
@@ -130,7 +130,7 @@ public sealed partial class LedgerDeletions
         _ports is null ? throw Shard.OnlyFollows : ServiceAnswer.OfAsync(async () =>
         {
             var listed = await ReadAsync(name, cancellationToken);
-            var followers = await FollowersAsync(listed, cancellationToken);
+            var followers = await ReplicasOfAsync(listed, cancellationToken);
             try
             {
                 ShardStage? chosen;
@@ -232,7 +232,7 @@ public sealed partial class LedgerDeletions
         return ledger;
     }
 
-    private async Task<string[]> FollowersAsync(LedgerInfo ledger, CancellationToken cancellationToken)
+    private async Task<string[]> ReplicasOfAsync(LedgerInfo ledger, CancellationToken cancellationToken)
     {
         try
         {
@@ -241,7 +241,7 @@ public sealed partial class LedgerDeletions
         catch (Exception e) when (e is UnavailableException or LedgerNotFoundException)
         {
             // Fall back to the replicas of the last poll instead of failing: an operator needs the status most when a shard is down.
-            return [.. _service.Followers.Select(follower => follower.Address)];
+            return [.. _service.ReplicaReports.Select(follower => follower.Address)];
         }
     }
 
@@ -266,8 +266,8 @@ public sealed partial class LedgerDeletions
 /// <summary>A ledger's deletion, and the places that may still have its blocks.</summary>
 /// <param name="MissingAcceptors">During the purge: the numbers of the acceptors that are not done, or do not answer.</param>
 /// <param name="RetiredAcceptors">During the purge: a sentence about each retired acceptor that is out of reach.</param>
-/// <param name="Followers">
+/// <param name="Replicas">
 /// The addresses of the known read replicas. Each replica decides itself whether to purge or keep its copy of the ledger.
 /// </param>
 public sealed record DeletionStatus(
-    LedgerDeletion Deletion, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors, IReadOnlyList<string> Followers);
+    LedgerDeletion Deletion, IReadOnlyList<int> MissingAcceptors, IReadOnlyList<string> RetiredAcceptors, IReadOnlyList<string> Replicas);

@@ -22,7 +22,7 @@ public abstract partial class LedgerService : IServiceHealth, IServiceFacts
     public virtual ServiceRole? Role => null;
 
     /// <inheritdoc/>
-    public virtual IReadOnlyList<ReplicaReport> Followers => [];
+    public virtual IReadOnlyList<ReplicaReport> ReplicaReports => [];
 
     /// <inheritdoc/>
     public virtual bool? IsFollowing => null;

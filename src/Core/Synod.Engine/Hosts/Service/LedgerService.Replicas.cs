@@ -83,7 +83,7 @@ public abstract partial class LedgerService
     }
 
     private static Setting[] NotesOfAll(IEnumerable<Setting> settings) =>
-        [.. KnownFollower.In(settings).Where(known => known.Follower.IsOfAll).Select(known => known.Setting)];
+        [.. KnownReplica.In(settings).Where(known => known.Replica.IsOfAll).Select(known => known.Setting)];
 
     private async Task<IReadOnlyList<Setting>> ReadListOrCopyAsync(LedgerInfo oldest, CancellationToken cancellationToken)
     {

@@ -91,7 +91,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     public override ServiceRole? Role => _fencing?.Role;
 
     /// <inheritdoc/>
-    public override IReadOnlyList<ReplicaReport> Followers => _fencing?.Followers ?? [];
+    public override IReadOnlyList<ReplicaReport> ReplicaReports => _fencing?.ReplicaReports ?? [];
 
     /// <inheritdoc/>
     public override Timeline TimelineOf(LedgerName ledger) =>
@@ -213,7 +213,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// first command.
     /// </summary>
     /// <exception cref="UnavailableException">Another store has taken this one's place, or the list of ledgers does not answer.</exception>
-    public async Task AskFollowersAsync(CancellationToken cancellationToken)
+    public async Task AskReplicasAsync(CancellationToken cancellationToken)
     {
         var start = _ports.Time.GetTimestamp();
         var canRepair = _repair is not null && _ports.Acceptors.Plan.Acceptors.Count > 1;
@@ -245,7 +245,7 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     /// <param name="fenced">
     /// Called with the reason if a read replica has replaced this process, after the attempt to record that in the ledgers.
     /// </param>
-    public void WatchFollowers(TimeProvider time, Action<UnavailableException> fenced) =>
+    public void WatchReplicas(TimeProvider time, Action<UnavailableException> fenced) =>
         RunUntilDrain(BackgroundWork.Fencing, async stop =>
         {
             if (_fencing is null)

@@ -72,7 +72,7 @@ public sealed record ServiceStatus(IReadOnlyList<ProcessStatus> Processes)
             var (leader, led) = leaders[key]
                 .OrderBy(one => one.led.Unavailable is not null).ThenByDescending(one => one.led.Height).FirstOrDefault();
             return new ShardStatus(key, leader, led, [.. followers[key].Select(one =>
-                new FollowerStatus(one.Name, one.Height, led is null || led.Height < one.Height ? 0 : led.Height - one.Height))]);
+                new StandbyStatus(one.Name, one.Height, led is null || led.Height < one.Height ? 0 : led.Height - one.Height))]);
         }
     }
 }
@@ -197,8 +197,8 @@ public sealed record LeaderTerm(Timestamp Since, ulong FirstSlot);
 /// <param name="Key">Which shard.</param>
 /// <param name="Leader">The process that leads it; null if no reachable process does.</param>
 /// <param name="Led">The leader's report; null without a leader.</param>
-/// <param name="Followers">The standby processes, which follow the shard in order to take it over.</param>
-public sealed record ShardStatus(ShardKey Key, string? Leader, LedShard? Led, IReadOnlyList<FollowerStatus> Followers)
+/// <param name="Standbys">The standby processes, which follow the shard in order to take it over.</param>
+public sealed record ShardStatus(ShardKey Key, string? Leader, LedShard? Led, IReadOnlyList<StandbyStatus> Standbys)
 {
     /// <summary>Why the shard refuses reads or writes; null if it serves both.</summary>
     public UnavailableException? Unavailable { get; } =
@@ -209,4 +209,4 @@ public sealed record ShardStatus(ShardKey Key, string? Leader, LedShard? Led, IR
 /// <param name="Name">The process.</param>
 /// <param name="Height">The newest block that it has read.</param>
 /// <param name="Behind">How many blocks it is behind the leader.</param>
-public sealed record FollowerStatus(string Name, ulong Height, ulong Behind);
+public sealed record StandbyStatus(string Name, ulong Height, ulong Behind);

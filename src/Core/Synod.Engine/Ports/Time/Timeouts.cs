@@ -109,13 +109,13 @@ public static class Timeouts
     public static TimeSpan BackupNote => Seconds(5);
 
     /// <summary>How long a server waits when it asks a read replica whether it has been promoted to take writes.</summary>
-    public static TimeSpan FollowerProbe => Seconds(3);
+    public static TimeSpan ReplicaProbe => Seconds(3);
 
     /// <summary>
     /// How long a CLI command waits when it asks a read replica whether it has been promoted to take writes. This is longer than
-    /// <see cref="FollowerProbe"/>, because a command asks only once.
+    /// <see cref="ReplicaProbe"/>, because a command asks only once.
     /// </summary>
-    public static TimeSpan CommandFollowerProbe => Seconds(10);
+    public static TimeSpan CommandReplicaProbe => Seconds(10);
 
     /// <summary>The timeout for a read replica's attempt to connect to its source.</summary>
     public static TimeSpan SourceConnect => Seconds(5);

@@ -7,7 +7,7 @@ internal sealed partial class ShardReads
 {
     // Each block that is within this many blocks of the newest is sent to a read replica with a checkpoint. So a replica that keeps up
     // always has a checkpoint for its newest block.
-    internal const ulong SignedForFollowers = 1_024;
+    internal const ulong SignedForReplicas = 1_024;
 
     // Checkpoints are signed concurrently, because with a remote key each signature is a network round trip.
     private const int SignaturesAtOnce = 16;
@@ -41,7 +41,7 @@ internal sealed partial class ShardReads
     /// </summary>
     public async ValueTask<List<SignedBlock>> ReadPageAsync(ulong from, ulong newest, CancellationToken cancellationToken)
     {
-        var isOld = from < newest && newest - from >= SignedForFollowers;
+        var isOld = from < newest && newest - from >= SignedForReplicas;
         var old = isOld ? await _blocks.ReadUncachedAsync(from, BlockPage.MaxBlocks, cancellationToken) : [];
         var page = new List<SignedBlock>();
         var bytes = 0;
@@ -52,7 +52,7 @@ internal sealed partial class ShardReads
         }
 
         var unsigned = Enumerable.Range(0, page.Count)
-            .Where(i => page[i].Checkpoint.Length == 0 && (i == page.Count - 1 || newest - from - (ulong)i < SignedForFollowers));
+            .Where(i => page[i].Checkpoint.Length == 0 && (i == page.Count - 1 || newest - from - (ulong)i < SignedForReplicas));
         try
         {
             foreach (var some in unsigned.Chunk(SignaturesAtOnce))

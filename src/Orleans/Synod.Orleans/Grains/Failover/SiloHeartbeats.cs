@@ -65,7 +65,7 @@ internal sealed partial class SiloHeartbeats
         _address = silos.Here.ToParsableString();
         _rule = new FailoverRule(_address, _tick);
         places.Called = ResumeTicks;
-        shards.Memory.FindStandby = shard => _reports.Find(places.FollowerOf(shard.ToString()));
+        shards.Memory.FindStandby = shard => _reports.Find(places.StandbyOf(shard.ToString()));
         shards.Memory.FindLeader = shard => _reports.Find(places.LeaderOf(shard.ToString()));
     }
 

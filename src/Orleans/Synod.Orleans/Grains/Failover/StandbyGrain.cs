@@ -80,7 +80,7 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
     private bool HasJustDeclined =>
         Volatile.Read(ref _declinedAt) is var since and not Never && ClusterPorts.SiloTime.GetElapsedTime(since) <= PauseAfterDecline;
 
-    private bool IsWanted => !HasJustDeclined && places.FollowerOf(_key) is not null;
+    private bool IsWanted => !HasJustDeclined && places.StandbyOf(_key) is not null;
 
     public void Tell(SlotRequest request)
     {

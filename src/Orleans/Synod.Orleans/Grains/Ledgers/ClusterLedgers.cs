@@ -27,7 +27,7 @@ internal sealed class ClusterLedgers(
 
     public override ServiceRole? Role => fencing.Fencing?.Role;
 
-    public override IReadOnlyList<ReplicaReport> Followers => fencing.Fencing?.Followers ?? [];
+    public override IReadOnlyList<ReplicaReport> ReplicaReports => fencing.Fencing?.ReplicaReports ?? [];
 
     public override string SiloAlias => _aliases.Of(places.Here);
 

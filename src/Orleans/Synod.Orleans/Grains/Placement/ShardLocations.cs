@@ -65,7 +65,7 @@ internal sealed class ShardLocations(LedgerSilos silos)
 
     /// <summary>Returns a shard's standby silo; null if the cluster has fewer than two active silos.</summary>
     /// <param name="shard">The shard's grain key, "ledger/shard".</param>
-    public SiloAddress? FollowerOf(string shard) =>
+    public SiloAddress? StandbyOf(string shard) =>
         RankingOf(shard) is (var first, { } second, _) ? second.Equals(LeaderOf(shard)) ? first : second : null;
 
     /// <summary>Returns the silos that keep a shard's state: the two that rank first, and the leader if it is neither of them.</summary>

@@ -58,6 +58,6 @@ internal sealed class ClusterLag
         return (lags.FirstOrDefault(), _startup.Note(lags));
     }
 
-    private IEnumerable<string> HoldersOf(ShardKey shard) => new[] { _places.LeaderOf($"{shard}"), _places.FollowerOf($"{shard}") }
+    private IEnumerable<string> HoldersOf(ShardKey shard) => new[] { _places.LeaderOf($"{shard}"), _places.StandbyOf($"{shard}") }
         .OfType<SiloAddress>().Select(silo => silo.Endpoint.ToString()).Distinct();
 }

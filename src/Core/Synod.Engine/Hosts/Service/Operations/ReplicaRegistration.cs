@@ -9,7 +9,7 @@ namespace Synod.Engine.Hosts;
 /// <param name="ReadsAll">
 /// True if the caller may read all ledgers. If idle ledgers sleep, the replica is then registered once for all ledgers.
 /// </param>
-public sealed record RegisterReplica(LedgerName Ledger, NoteFollower Note, bool ReadsAll) : LedgerOperation<bool>(Note.Kind, Ledger)
+public sealed record RegisterReplica(LedgerName Ledger, NoteReplica Note, bool ReadsAll) : LedgerOperation<bool>(Note.Kind, Ledger)
 {
     internal override async ValueTask<bool> ExecuteAsync(LedgerService service, CancellationToken cancellationToken)
     {
@@ -32,15 +32,15 @@ public sealed record RegisterReplica(LedgerName Ledger, NoteFollower Note, bool 
 /// <summary>Lists the read replicas that are registered for a ledger, or for all ledgers, sorted by address.</summary>
 /// <param name="OnlyRecent">True for only those that were seen in the last month.</param>
 public sealed record ListReplicas(LedgerName Ledger, bool OnlyRecent = false)
-    : LedgerOperation<IReadOnlyList<KnownFollower>>("list-followers", Ledger)
+    : LedgerOperation<IReadOnlyList<KnownReplica>>("list-followers", Ledger)
 {
-    internal override async ValueTask<IReadOnlyList<KnownFollower>> ExecuteAsync(LedgerService service, CancellationToken cancellationToken)
+    internal override async ValueTask<IReadOnlyList<KnownReplica>> ExecuteAsync(LedgerService service, CancellationToken cancellationToken)
     {
         var ledger = await service.FindAsync(Ledger, cancellationToken);
         var own = await ledger.Shards[0].RunAsync(ListSettings.Instance, cancellationToken);
         var ofAll = await service.ReadNotesOfAllAsync(cancellationToken);
         var now = ledger.Time.GetUtcNow();
-        return KnownFollower.In(own.Concat(ofAll)).Select(known => known.Follower).Where(replica => !OnlyRecent || replica.IsRecent(now))
+        return KnownReplica.In(own.Concat(ofAll)).Select(known => known.Replica).Where(replica => !OnlyRecent || replica.IsRecent(now))
             .OrderBy(replica => replica.Address, StringComparer.Ordinal).ThenByDescending(replica => replica.Seen)
             .DistinctBy(replica => replica.Address).ToArray();
     }

@@ -7,7 +7,7 @@ using static Synod.Engine.Tests.Machine;
 namespace Synod.Engine.Tests;
 
 /// <summary>A ledger notes its followers in its chain, at a bounded cost.</summary>
-public class KnownFollowersTests
+public class KnownReplicasTests
 {
     private static readonly LedgerName Zoo = LedgerName.Parse("zoo");
 
@@ -39,7 +39,7 @@ public class KnownFollowersTests
         var server = await machine.StartWithBankAsync();
         await NoteAsync(server, "http://real", caller: 2);
         await NoteAsync(server, "http://real", caller: 1);
-        var last = NoteFollower.Most + NoteFollower.MostReplacements - 1;
+        var last = NoteReplica.Most + NoteReplica.MostReplacements - 1;
         for (var i = 1; i <= last; i++)
         {
             Assert.True(await NoteAsync(server, $"http://f{i}", caller: 2));
@@ -47,7 +47,7 @@ public class KnownFollowersTests
 
         Assert.False(await NoteAsync(server, "http://late", caller: 2));
         Assert.Equal(
-            Enumerable.Range(last - NoteFollower.Most + 1, NoteFollower.Most)
+            Enumerable.Range(last - NoteReplica.Most + 1, NoteReplica.Most)
                 .Select(i => $"http://f{i}").Append("http://real"),
             await ListAsync(server, onlyRecent: false));
         machine.Time.Advance(TimeSpan.FromDays(1));
@@ -60,16 +60,16 @@ public class KnownFollowersTests
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
         var noted = await Task.WhenAll(
-            Enumerable.Range(0, KnownFollower.MostOfLedger + 9).Select(i => NoteAsync(server, $"http://f{i}", (uint)(1 + (i % 9)))));
+            Enumerable.Range(0, KnownReplica.MostOfLedger + 9).Select(i => NoteAsync(server, $"http://f{i}", (uint)(1 + (i % 9)))));
         var succession = new Fencing(
             "test", new SilentFollowers(), () => server.Shards, () => [], _ => Task.FromResult<LedgerService>(server), NullLogger.Instance);
         await succession.AskAsync(default);
 
-        Assert.Equal(KnownFollower.MostOfLedger, noted.Count(isNoted => isNoted));
+        Assert.Equal(KnownReplica.MostOfLedger, noted.Count(isNoted => isNoted));
         Assert.Contains("limit of 256 known read replicas", Assert.Single(succession.Troubles).Text, StringComparison.Ordinal);
         machine.Time.Advance(TimeSpan.FromDays(32));
         Assert.True(await NoteAsync(server, "http://late"));
-        Assert.Equal(KnownFollower.MostOfLedger, (await ListAsync(server, onlyRecent: false)).Length);
+        Assert.Equal(KnownReplica.MostOfLedger, (await ListAsync(server, onlyRecent: false)).Length);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public class KnownFollowersTests
 
         await succession.AskAsync(default);
 
-        Assert.Equal("http://a", Assert.Single(succession.Followers).Address);
+        Assert.Equal("http://a", Assert.Single(succession.ReplicaReports).Address);
     }
 
     [Theory]
@@ -125,11 +125,11 @@ public class KnownFollowersTests
             await server.CreateLedgerAsync(ledger, 1, default);
         }
 
-        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteFollower("http://all"), ReadsAll: true), default));
-        Assert.True(await server.RunAsync(new RegisterReplica(oldest, new NoteFollower("http://tenant"), ReadsAll: false), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteReplica("http://all"), ReadsAll: true), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(oldest, new NoteReplica("http://tenant"), ReadsAll: false), default));
         var bank = await server.FindAsync(Bank, default);
-        Assert.Empty(KnownFollower.In(await server.ReadSettingsAsync(bank.Info, default)));
-        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(Bank, default)).Followers);
+        Assert.Empty(KnownReplica.In(await server.ReadSettingsAsync(bank.Info, default)));
+        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(Bank, default)).Replicas);
         Assert.Equal(["http://all", "http://tenant"], await AskedByASiloWithOnlyTheBankAsync());
         Assert.True(await server.SetInEachLedgerAsync("seen", "yes", default));
         Assert.Equal(oldest, server.Shards.Single(shard => shard.Read(state => state.Settings).ContainsKey("seen")).Key.Ledger);
@@ -138,7 +138,7 @@ public class KnownFollowersTests
         await server.Deletions.PurgeAsync(oldest, default);
 
         Assert.Equal(["http://all"], await AskedByASiloWithOnlyTheBankAsync());
-        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(oldest, default)).Followers);
+        Assert.Equal(["http://all"], (await server.Deletions.FindAsync(oldest, default)).Replicas);
 
         async Task<IEnumerable<string>> AskedByASiloWithOnlyTheBankAsync()
         {
@@ -149,7 +149,7 @@ public class KnownFollowersTests
                 LedgersMaySleep = true,
             };
             await fencing.AskAsync(default);
-            return fencing.Followers.Select(follower => follower.Address);
+            return fencing.ReplicaReports.Select(follower => follower.Address);
         }
     }
 
@@ -164,16 +164,16 @@ public class KnownFollowersTests
 
         await fencing.AskAsync(default);
 
-        Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
+        Assert.Equal("http://a", Assert.Single(fencing.ReplicaReports).Address);
         Assert.Empty(fencing.Troubles);
         Assert.Equal("http://a", Assert.Single(await server.RunAsync(new ListReplicas(Zoo), default)).Address);
 
         // A new replica is still known after its ledger has fallen asleep.
-        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteFollower("http://b"), ReadsAll: true), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteReplica("http://b"), ReadsAll: true), default));
         await fencing.AskAsync(default);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
         await fencing.AskAsync(default);
-        Assert.Equal(["http://a", "http://b"], fencing.Followers.Select(follower => follower.Address));
+        Assert.Equal(["http://a", "http://b"], fencing.ReplicaReports.Select(follower => follower.Address));
     }
 
     [Theory]
@@ -189,7 +189,7 @@ public class KnownFollowersTests
 
         await fencing.AskAsync(default);
 
-        Assert.Equal("http://a", Assert.Single(fencing.Followers).Address);
+        Assert.Equal("http://a", Assert.Single(fencing.ReplicaReports).Address);
     }
 
     [Theory]
@@ -250,12 +250,12 @@ public class KnownFollowersTests
         var ports = new HostPorts(store, new FaultyShardIndex(), machine.Signer, entropy, Simulated.Time, machine.Origin)
         {
             Mending = RepairPorts.Of(store, new MemoryCheckNotes(), entropy, Simulated.Time),
-            Followers = new SilentFollowers(),
+            ReplicaProbe = new SilentFollowers(),
         };
         await using var server = new LocalLedgers(ports, machine.Options, NullLoggerFactory.Instance);
         await server.StartAsync(default);
 
-        var asking = server.AskFollowersAsync(default);
+        var asking = server.AskReplicasAsync(default);
         await Simulated.AdvanceAsync(TimeSpan.FromMinutes(1));
 
         if (refusal is null)
@@ -291,7 +291,7 @@ public class KnownFollowersTests
             await server.CreateLedgerAsync(LedgerName.Parse(name), 1, default);
         }
 
-        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteFollower("http://silent"), ReadsAll: true), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Bank, new NoteReplica("http://silent"), ReadsAll: true), default));
         var purged = Array.ConvertAll(order.Split(' '), name => LedgerName.Parse(name));
         await Task.WhenAll(purged.Select(ledger => server.Deletions.DeleteAsync(ledger, default).AsTask()));
 
@@ -306,7 +306,7 @@ public class KnownFollowersTests
 
             await server.Deletions.PurgeAsync(ledger, default);
         }));
-        return (await server.Deletions.FindAsync(Bank, default)).Followers;
+        return (await server.Deletions.FindAsync(Bank, default)).Replicas;
     }
 
     private static Fencing NewFencing(Machine machine, LocalLedgers server) => new(
@@ -323,7 +323,7 @@ public class KnownFollowersTests
         await server.CreateLedgerAsync(Zoo, 1, default);
         var fencing = NewFencing(machine, server);
         await fencing.AskAsync(default);
-        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteFollower("http://a"), ReadsAll: true), default));
+        Assert.True(await server.RunAsync(new RegisterReplica(Zoo, new NoteReplica("http://a"), ReadsAll: true), default));
         await fencing.AskAsync(default);
         return server;
     }
@@ -343,7 +343,7 @@ public class KnownFollowersTests
     private static async Task<bool> NoteAsync(LocalLedgers server, string address, uint caller = 0)
     {
         Authorship.Current = new AuthorId(caller);
-        return await server.RunAsync(Bank, new NoteFollower(address), default);
+        return await server.RunAsync(Bank, new NoteReplica(address), default);
     }
 
     private static async Task<string[]> ListAsync(LocalLedgers server, bool onlyRecent) =>

@@ -10,7 +10,7 @@ namespace Synod.Engine.Ledgers;
 /// every kind of store.
 /// </summary>
 /// <param name="Address">Where the read replica listens, without blanks.</param>
-public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
+public sealed record NoteReplica(string Address) : ILedgerQuery<bool>
 {
     /// <summary>
     /// How many read replicas each caller may register. The limit is per caller, so that one cannot crowd out another's replicas.
@@ -26,7 +26,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
     /// <inheritdoc/>
     public string Kind => "note-follower";
 
-    /// <inheritdoc cref="KnownFollower.IsOfAll"/>
+    /// <inheritdoc cref="KnownReplica.IsOfAll"/>
     internal bool IsOfAll { get; init; }
 
     async ValueTask<bool> ILedgerQuery<bool>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
@@ -44,7 +44,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
         }
 
         // Register one replica at a time. The limits are checked against the entries that were read, so concurrent calls could exceed them.
-        await ledger.NotingFollower.WaitAsync(cancellationToken);
+        await ledger.NotingReplica.WaitAsync(cancellationToken);
         try
         {
             return await BuildChangesAsync(ledger, cancellationToken) is { } changes
@@ -53,7 +53,7 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
         }
         finally
         {
-            ledger.NotingFollower.Release();
+            ledger.NotingReplica.Release();
         }
     }
 
@@ -66,9 +66,9 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
         var settings = await ledger.Shards[0].RunAsync(ListSettings.Instance, cancellationToken);
         var now = ledger.Time.GetUtcNow();
         var caller = Authorship.Current;
-        var follower = new KnownFollower(Address, DateOnly.FromDateTime(now.UtcDateTime)) { IsOfAll = IsOfAll };
+        var follower = new KnownReplica(Address, DateOnly.FromDateTime(now.UtcDateTime)) { IsOfAll = IsOfAll };
         var name = follower.SettingOf(caller);
-        var known = KnownFollower.In(settings).OrderBy(one => one.Setting.Position).ToList();
+        var known = KnownReplica.In(settings).OrderBy(one => one.Setting.Position).ToList();
         var (before, setting) = known.Find(one => one.Setting.Name == name);
         var note = new ChangeSetting(name, follower.Text, setting?.Position);
         if (before is not null)
@@ -76,13 +76,13 @@ public sealed record NoteFollower(string Address) : ILedgerQuery<bool>
             return before.Seen >= follower.Seen ? [] : [note];
         }
 
-        if (known.FindAll(one => one.Setting.Name == one.Follower.SettingOf(caller)) is { Count: >= Most } own)
+        if (known.FindAll(one => one.Setting.Name == one.Replica.SettingOf(caller)) is { Count: >= Most } own)
         {
             return CountReplacement(settings, caller, follower.Seen) is { } count ? [note, Remove(own[0].Setting), count] : null;
         }
 
-        return known.Count < KnownFollower.MostOfLedger ? [note]
-            : known[0].Follower.IsRecent(now) ? null
+        return known.Count < KnownReplica.MostOfLedger ? [note]
+            : known[0].Replica.IsRecent(now) ? null
             : [note, Remove(known[0].Setting)];
     }
 

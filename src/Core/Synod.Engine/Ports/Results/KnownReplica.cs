@@ -9,7 +9,7 @@ namespace Synod.Engine.Ports;
 /// </summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Seen">The last day, in UTC, on which it has asked for blocks.</param>
-public sealed record KnownFollower(string Address, DateOnly Seen)
+public sealed record KnownReplica(string Address, DateOnly Seen)
 {
     /// <summary>The maximum number of read replicas that can be registered with one ledger.</summary>
     public const int MostOfLedger = 256;
@@ -36,7 +36,7 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
     /// <summary>
     /// Parses the registered read replicas from a ledger's configuration entries (docs/reference/formats.md, "Read replicas").
     /// </summary>
-    public static IEnumerable<(KnownFollower Follower, Setting Setting)> In(IEnumerable<Setting> settings)
+    public static IEnumerable<(KnownReplica Replica, Setting Setting)> In(IEnumerable<Setting> settings)
     {
         foreach (var setting in settings.Where(setting => setting.Name.StartsWith(Folder, StringComparison.Ordinal)))
         {
@@ -44,7 +44,7 @@ public sealed record KnownFollower(string Address, DateOnly Seen)
                 && DateOnly.TryParseExact(day, "O", CultureInfo.InvariantCulture, DateTimeStyles.None, out var seen))
             {
                 var isOfAll = setting.Name.StartsWith(AllLedgersFolder, StringComparison.Ordinal);
-                yield return (new KnownFollower(address, seen) { IsOfAll = isOfAll }, setting);
+                yield return (new KnownReplica(address, seen) { IsOfAll = isOfAll }, setting);
             }
         }
     }
