@@ -39,7 +39,7 @@ builder.UseOrleansClient(client =>
             members.TableServiceClient = new TableServiceClient(cluster);
             members.TableName = "SynodMembers";
         })
-        : cluster.StartsWith("http", StringComparison.Ordinal) ? client.UseSynodMachines([.. cluster.Split(',').Select(MachineOf)])
+        : cluster.StartsWith("http", StringComparison.Ordinal) ? client.UseSynodMachines([.. cluster.Split(',').Select(NodeOf)])
         : client.UseStaticClustering([.. cluster.Split(',').Select(IPEndPoint.Parse)]);
     client.Configure<ClusterOptions>(options => (options.ClusterId, options.ServiceId) = ("synod", "synod"));
     if (Environment.GetEnvironmentVariable("SYNOD_API_KEY") is { } key)
@@ -111,7 +111,7 @@ static void Require(IReadOnlyList<CommandResult> results)
     }
 }
 
-static SynodMachine MachineOf(string url) => new(new Uri(url), int.Parse(url.Split('/')[^1], CultureInfo.InvariantCulture));
+static SynodMachine NodeOf(string url) => new(new Uri(url), int.Parse(url.Split('/')[^1], CultureInfo.InvariantCulture));
 
 static OpenAccount Open(string id, Overdraft overdraft) =>
     new(AccountId.Parse(id), Asset.Parse("EUR/2"), NormalSide.Credit, overdraft, Metadata.None);

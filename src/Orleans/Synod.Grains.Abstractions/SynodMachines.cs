@@ -56,7 +56,7 @@ internal sealed class ReadyGateways(IReadOnlyList<SynodMachine> machines, HttpMe
 
     private readonly HttpClient _http = new(transport ?? new SocketsHttpHandler { UseProxy = false }, disposeHandler: transport is null)
     {
-        Timeout = ClientTimeouts.MachineProbe,
+        Timeout = ClientTimeouts.NodeProbe,
     };
 
     public TimeSpan MaxStaleness => Period;

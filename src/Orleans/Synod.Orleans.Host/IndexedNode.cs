@@ -3,47 +3,47 @@ using Synod.Storage.Tables;
 namespace Synod.Silo;
 
 /// <summary>Votes on the disks of several nodes, and an index on this one's.</summary>
-internal sealed class IndexedNode(NodeStore machines, Storage.Sqlite.SqliteShardIndex index, Action<string> onWait) : Store
+internal sealed class IndexedNode(NodeStore node, Storage.Sqlite.SqliteShardIndex index, Action<string> onWait) : Store
 {
-    public NodeStore Machines => machines;
+    public NodeStore Node => node;
 
-    public override string Id => machines.Id;
+    public override string Id => node.Id;
 
-    public override string Origin => machines.Origin;
+    public override string Origin => node.Origin;
 
-    public override StoreAcceptors Acceptors => machines.Acceptors;
+    public override StoreAcceptors Acceptors => node.Acceptors;
 
     public override IShardIndex Index => index;
 
-    public override ICheckpointSigner Signer => machines.Signer;
+    public override ICheckpointSigner Signer => node.Signer;
 
-    public override IAccessStore Keys { get; } = new DecidedKeys(machines.Acceptors.TextOf(ReplicatedValue.Keys));
+    public override IAccessStore Keys { get; } = new DecidedKeys(node.Acceptors.TextOf(ReplicatedValue.Keys));
 
-    public override IStoreFormat Format => machines;
+    public override IStoreFormat Format => node;
 
-    public override RepairPorts Mending => machines.Mending(index);
+    public override RepairPorts Mending => node.Mending(index);
 
-    public override IBackupNote BackupNote => new Storage.Sqlite.BackupNoteFile(machines.Root);
+    public override IBackupNote BackupNote => new Storage.Sqlite.BackupNoteFile(node.Root);
 
-    public override IReadOnlyList<string> Warnings => machines.Warnings;
+    public override IReadOnlyList<string> Warnings => node.Warnings;
 
-    public override IReadOnlyList<string> PassingWarnings => machines.Missing;
+    public override IReadOnlyList<string> PassingWarnings => node.Missing;
 
-    protected override IEnumerable<string> AcceptorDirectories => [machines.Root];
+    protected override IEnumerable<string> AcceptorDirectories => [node.Root];
 
     /// <inheritdoc cref="NodeStore.OpenAsync"/>
     public static async Task<IndexedNode> OpenAsync(
         NodeLocation location, Action<NodeWait> waiting, Action<string> onWait, CancellationToken cancellationToken)
     {
         var retries = new StartRetries(why => waiting(new NodeWait("The node has no API keys yet.", why))) { AssumesOutage = true };
-        var machines = await NodeStore.OpenAsync(location, waiting, cancellationToken, retries.RunAsync);
+        var node = await NodeStore.OpenAsync(location, waiting, cancellationToken, retries.RunAsync);
         try
         {
-            return new IndexedNode(machines, machines.OpenIndex(), onWait) { IsNew = machines.IsNew };
+            return new IndexedNode(node, node.OpenIndex(), onWait) { IsNew = node.IsNew };
         }
         catch
         {
-            await machines.DisposeAsync();
+            await node.DisposeAsync();
             throw;
         }
     }
@@ -54,6 +54,6 @@ internal sealed class IndexedNode(NodeStore machines, Storage.Sqlite.SqliteShard
     public override async ValueTask DisposeAsync()
     {
         await index.DisposeAsync();
-        await machines.DisposeAsync();
+        await node.DisposeAsync();
     }
 }

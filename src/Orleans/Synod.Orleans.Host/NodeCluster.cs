@@ -8,22 +8,22 @@ namespace Synod.Silo;
 internal sealed class NodeCluster(IndexedNode store) : IClusterKind
 {
     // A flush of this node's votes blocks a thread. The pool adds one only after half a second, which is the time of a failover.
-    private const int MinThreadsOfMachine = 8;
+    private const int MinThreadsOfNode = 8;
 
     private static readonly TimeSpan AcceptorTimeout = TimeSpan.FromSeconds(1);
 
     // A node's acceptor is reached over the network, and is itself the only writer of its votes.
-    public SiloStore SiloStore { get; } = new(store) { HasSlotGrains = false, ListenToVotes = store.Machines.ListenToVotes };
+    public SiloStore SiloStore { get; } = new(store) { HasSlotGrains = false, ListenToVotes = store.Node.ListenToVotes };
 
     public string ServiceId => ServiceIds.Default;
 
-    public string NodeId => store.Machines.Description.Id;
+    public string NodeId => store.Node.Description.Id;
 
     public static async Task<IClusterKind> OpenAsync(
         NodeLocation machine, GatewayHost host, TextWriter output, Action<string> onWait, CancellationToken cancellationToken)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
-        ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfMachine), completions);
+        ThreadPool.SetMinThreads(Math.Max(workers, MinThreadsOfNode), completions);
         var waiting = new WaitingGateway(output);
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
         return new NodeCluster(await IndexedNode.OpenAsync(machine, waiting.Report, onWait, cancellationToken));
@@ -31,14 +31,14 @@ internal sealed class NodeCluster(IndexedNode store) : IClusterKind
 
     public string Describe() =>
         $"Data on {string.Join(", ", store.Acceptors.Plan.Acceptors.Select(place => place.At))}, origin {store.Origin}; this node has "
-        + (store.Acceptors.Plan.Find(store.Machines.Description.Place) is { Number: var number }
+        + (store.Acceptors.Plan.Find(store.Node.Description.Place) is { Number: var number }
             && store.Acceptors.LossProblem(number) is null ? $"acceptor {number}" : "no acceptor")
-        + $", in {store.Machines.Root}";
+        + $", in {store.Node.Root}";
 
     public void UseMembership(ISiloBuilder silo, TimeSpan probeTimeout, TimeProvider clock)
     {
         silo.Services.AddSingleton<IMembershipTable>(services => DecidedMembership.Create(
-            services, store.Machines.Acceptors.TextOf(ReplicatedValue.Silos), store.Machines.ExchangeSignsOfLifeAsync, NodeId, clock));
+            services, store.Node.Acceptors.TextOf(ReplicatedValue.Silos), store.Node.ExchangeSignsOfLifeAsync, NodeId, clock));
         DecidedMembership.Configure(silo, probeTimeout);
 
         // Nodes are few, and their signs of life are stale after 15 seconds.

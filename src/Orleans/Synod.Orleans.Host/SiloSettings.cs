@@ -93,10 +93,10 @@ internal sealed class SiloSettings
     public IReadOnlyList<Option> OfApplication => [.. All, _grainStorage];
 
     /// <summary>The options that say which node of a store this is.</summary>
-    public IReadOnlyList<Option> OfMachine => [_machines, _nodePort, _advertise];
+    public IReadOnlyList<Option> OfNode => [_machines, _nodePort, _advertise];
 
     /// <summary>The options that a silo on nodes has beyond those of a single server.</summary>
-    public IReadOnlyList<Option> BeyondServer => [.. OfMachine, _siloPort, _gatewayPort, _failoverAfter];
+    public IReadOnlyList<Option> BeyondServer => [.. OfNode, _siloPort, _gatewayPort, _failoverAfter];
 
     /// <summary>The environment variable of an option.</summary>
     public static string VariableOf(Option option)
@@ -135,28 +135,28 @@ internal sealed class SiloSettings
 
     /// <summary>Adds the values of <see cref="BeyondServer"/> to other options.</summary>
     /// <exception cref="SiloStartException">An option is invalid.</exception>
-    public SiloOptions ReadBeyondServer(ParseResult parsed, SiloOptions others) => ReadMachine(parsed, others) with
+    public SiloOptions ReadBeyondServer(ParseResult parsed, SiloOptions others) => ReadNode(parsed, others) with
     {
         SiloPort = PortOf(parsed, _siloPort),
         GatewayPort = PortOf(parsed, _gatewayPort),
         FailoverAfter = parsed.GetValue(_failoverAfter) is { } seconds ? LimitOf(seconds) : FailoverLimit.Default,
     };
 
-    /// <summary>Adds the values of <see cref="OfMachine"/> to other options.</summary>
+    /// <summary>Adds the values of <see cref="OfNode"/> to other options.</summary>
     /// <exception cref="SiloStartException">An option is invalid.</exception>
-    public SiloOptions ReadMachine(ParseResult parsed, SiloOptions others)
+    public SiloOptions ReadNode(ParseResult parsed, SiloOptions others)
     {
         var advertised = parsed.GetValue(_advertise) is { } text ? AddressOf(text) : null;
         return others with
         {
-            Machines = parsed.GetValue(_machines) is { } list ? MachinesOf(list) : null,
+            Machines = parsed.GetValue(_machines) is { } list ? NodesOf(list) : null,
             NodePort = parsed.GetValue(_nodePort) is null ? null : PortOf(parsed, _nodePort),
             Advertise = advertised?.Address,
             AdvertisedPort = advertised is { Port: > 0 } ? advertised.Port : null,
         };
     }
 
-    private NodeList MachinesOf(string text)
+    private NodeList NodesOf(string text)
     {
         try
         {

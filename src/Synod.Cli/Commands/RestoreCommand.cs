@@ -45,7 +45,7 @@ internal static class RestoreCommand
         var scope = new RestoreScope();
         scope.AddTo(command);
         var silo = new SiloSettings();
-        silo.OfMachine.ToList().ForEach(command.Add);
+        silo.OfNode.ToList().ForEach(command.Add);
         var setback = new DataLossOptions();
         setback.AddTo(command);
         return command.Does(options, async session =>
@@ -61,7 +61,7 @@ internal static class RestoreCommand
                     $"{given} needs --replace. Without --replace, the restore makes an independent copy with its own origin.");
             }
 
-            var machine = MachineOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
+            var machine = NodeOf(session, silo, session.Get(replace), path, keyFile, session.Has(acceptors));
             keys.Check(session, session.Get(replace), isDirectory: path is not null, isOnNodes: machine is not null);
             using var source = scope.Open(session, session.Get(replace), setback);
             await using var grains = await grainStorage.PrepareAsync(
@@ -73,7 +73,7 @@ internal static class RestoreCommand
             run.FindUnrecordedErasures(audit.Session, session.Output.Note);
             using var original = session.Get(replace) ? keys.Open(session, run) : null;
             var begun = original is null ? null : await DecideAsync(session, setback, audit, original);
-            var written = machine is not null ? await ToMachineAsync(run, source.Lock, machine with { MaxFormat = max }, begun, session)
+            var written = machine is not null ? await ToNodeAsync(run, source.Lock, machine with { MaxFormat = max }, begun, session)
                 : path is not null
                     ? await ToDirectoryAsync(run, source.Lock, StoreFormats.OfNewStore(max), path, count, original, begun, session)
                 : await ToTablesAsync(run, source, max, tables.Require(session), count, keyFile!, original, begun, grains, session);
@@ -153,17 +153,17 @@ internal static class RestoreCommand
         return await new NewerReplicas(run, signer, session.Host.Clock).FindAsync(session.Cancel);
     }
 
-    private static NodeLocation? MachineOf(
+    private static NodeLocation? NodeOf(
         CommandSession session, SiloSettings silo, bool isReplacement, string? path, string? key, bool hasAcceptors)
     {
         if (!silo.HasMachines(session.Line))
         {
-            session.Line.RefuseWithoutMachines(silo.OfMachine);
+            session.Line.RefuseWithoutMachines(silo.OfNode);
             return null;
         }
 
         return isReplacement && path is not null && key is not null && !hasAcceptors
-            ? SynodSilo.LocationOf(silo.ReadMachine(session.Line, new SiloOptions([], key, "") { Data = path }))
+            ? SynodSilo.LocationOf(silo.ReadNode(session.Line, new SiloOptions([], key, "") { Data = path }))
             : throw CliException.Usage(
                 "--machines needs --replace, --data, and --key with the original signing key. Omit --acceptors: each node has one.");
     }
@@ -204,7 +204,7 @@ internal static class RestoreCommand
             "restore", run.Heights.Values.Sum(height => (double)height),
             progress => run.WriteAsync(votes, requests, progress, cancellationToken), items: "blocks");
 
-    private static async Task<long> ToMachineAsync(
+    private static async Task<long> ToNodeAsync(
         RestoreRun run, RestoredLock access, NodeLocation machine, Timeline? begun, CommandSession session)
     {
         new SigningKeyEditor(machine.Key).Know(run.Keys);

@@ -200,7 +200,7 @@ public sealed class NodeChangeTests
     }
 
     private static NodeLocation Alone(Trio trio) =>
-        trio.LocationOf(1) with { Machines = NodeList.Parse($"{trio.LocationOf(1).Own}") };
+        trio.LocationOf(1) with { Nodes = NodeList.Parse($"{trio.LocationOf(1).Own}") };
 
     [FactIf(Has.Linux)]
     [Trait("Tier", "Long")]

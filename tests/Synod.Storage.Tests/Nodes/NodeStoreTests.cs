@@ -32,7 +32,7 @@ public sealed class NodeStoreTests
         Assert.Equal((store, "first"), (trio[3].Id, await trio.ReadAsync(3)));
         var first = trio.List.Split(',')[0];
         await Eventually.TrueAsync(() => Task.FromResult(trio[2].Missing.Any(why => why.Contains(first, StringComparison.Ordinal))));
-        Assert.Equal([$"machine {first}"], await trio[2].FindOlderMachinesAsync(StoreFormats.Newest, default));
+        Assert.Equal([$"machine {first}"], await trio[2].FindOlderNodesAsync(StoreFormats.Newest, default));
         await trio[2].RaiseAsync(StoreFormats.Newest, default);
         Assert.Equal(StoreFormats.Newest, await trio[3].ReadAsync(default));
     }

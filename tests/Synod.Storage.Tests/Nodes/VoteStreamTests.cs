@@ -89,7 +89,7 @@ public sealed class VoteStreamTests : IAsyncLifetime
         await ClosePortAsync();
         var tls = new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = Timeouts.MachineHandshake,
+            HandshakeTimeout = Timeouts.NodeHandshake,
             OnConnection = _ => new(NodePort.TlsOf(_certificates)),
         };
         _port = await BareServer.StartAsync(

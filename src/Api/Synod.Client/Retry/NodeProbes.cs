@@ -41,7 +41,7 @@ internal sealed class NodeProbes
                 return true;
             }
 
-            return Outcome.Value is { IsCompletedSuccessfully: true, Result.IsFaultOfMachine: false }
+            return Outcome.Value is { IsCompletedSuccessfully: true, Result.IsFaultOfNode: false }
                 && clock.GetElapsedTime(SentAt) < Lifetime;
         }
     }

@@ -103,7 +103,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         for (var left = addresses.Count - 1; ; left--)
         {
             var attempt = await TryAtAsync(addresses.Current, request, _policy.AttemptTime, cancellationToken);
-            if (left == 0 || !attempt.IsFaultOfMachine)
+            if (left == 0 || !attempt.IsFaultOfNode)
             {
                 return attempt;
             }
@@ -116,7 +116,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         var attempt = addresses.Count == 1
             ? await ExchangeAsync(server, request, limit, cancellationToken)
             : await WatchAsync(server, request, limit, cancellationToken);
-        if (attempt.IsFaultOfMachine)
+        if (attempt.IsFaultOfNode)
         {
             addresses.Leave(server, _clock);
         }
@@ -126,7 +126,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
 
     private void LearnLeader(Uri server, string? ledger, Attempt attempt)
     {
-        if (ledger is null || attempt.IsFaultOfMachine)
+        if (ledger is null || attempt.IsFaultOfNode)
         {
             return;
         }
@@ -158,7 +158,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
                 var time = addresses.AreAllSlow(_clock) ? ProbeTimeOfBusyService : ProbeTime;
                 var probe = addresses.Probes.ShareAsync(
                     server, _clock, () => ExchangeAsync(server, ApiRequest.Get("health/ready"), time, CancellationToken.None));
-                if (await Task.WhenAny(exchange, probe) == probe && await probe is { IsFaultOfMachine: true } failed)
+                if (await Task.WhenAny(exchange, probe) == probe && await probe is { IsFaultOfNode: true } failed)
                 {
                     if (failed.Failure is TimeoutException)
                     {
@@ -265,7 +265,7 @@ internal sealed record Attempt(ApiAnswer? Answer, Exception? Failure)
         Answer is null or { Status: >= 500, IsForeign: true } || IsPassing(Answer.Status, Answer.RetryAfter is not null);
 
     /// <summary>True if another node of the service may answer better.</summary>
-    public bool IsFaultOfMachine => Answer is null or { Status: 502 or 503 or 504 } or { Status: >= 500, IsForeign: true };
+    public bool IsFaultOfNode => Answer is null or { Status: 502 or 503 or 504 } or { Status: >= 500, IsForeign: true };
 
     /// <summary>True if a write may have reached the ledger without being confirmed.</summary>
     public bool MayHaveHappened => Answer is null

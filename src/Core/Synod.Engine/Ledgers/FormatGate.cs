@@ -229,7 +229,7 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
             throw new UpgradeIncompleteException(format, [.. names], limited.Min(peer => peer.MaxFormat));
         }
 
-        var machines = store is null ? [] : await store.FindOlderMachinesAsync(format, cancellationToken);
+        var machines = store is null ? [] : await store.FindOlderNodesAsync(format, cancellationToken);
         var older = peers.Where(peer => !(peer.NewestFormat >= format)).Select(peer => peer.Name).Union(machines).ToArray();
         if (older.Length > 0)
         {

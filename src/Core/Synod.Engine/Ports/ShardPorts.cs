@@ -151,7 +151,7 @@ public interface IStoreFormat
     /// Lists the nodes that host an acceptor and do not confirm that they can read the given format. The list is empty for a store that is
     /// not on cluster nodes.
     /// </summary>
-    ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) => new([]);
+    ValueTask<IReadOnlyList<string>> FindOlderNodesAsync(int format, CancellationToken cancellationToken) => new([]);
 }
 
 /// <summary>The contents of a shard's first block, and its ledger's time zone.</summary>

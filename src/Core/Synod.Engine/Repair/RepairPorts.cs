@@ -28,13 +28,13 @@ public sealed record RepairPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors
     public ICopyNotes? CopyNotes { get; init; }
 
     /// <inheritdoc cref="ClusterNode.WhyNotVoting"/>
-    public UnavailableException? WhyNotVoting => Machine?.WhyNotVoting;
+    public UnavailableException? WhyNotVoting => Node?.WhyNotVoting;
 
     /// <summary>
     /// The cluster node whose acceptor is repaired; null if the store is not on nodes. A node knows the heights of all chains, and fetches
     /// its missed votes itself.
     /// </summary>
-    internal ClusterNode? Machine { get; private init; }
+    internal ClusterNode? Node { get; private init; }
 
     /// <summary>The store's acceptors, used to notice when their set changes; null if the set is fixed.</summary>
     internal IStoreAcceptors? Store { get; private init; }
@@ -47,7 +47,7 @@ public sealed record RepairPorts(Func<IReadOnlyList<RepairedAcceptor>> Acceptors
     public static RepairPorts Of(ClusterNode machine, ICheckNotes notes, IEntropy entropy, TimeProvider time) =>
         new(() => BaseOf(machine.Acceptors, number => number == machine.Description.Place), notes, entropy, time)
         {
-            Machine = machine,
+            Node = machine,
             Store = machine.Acceptors,
         };
 

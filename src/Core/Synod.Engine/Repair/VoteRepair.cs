@@ -78,7 +78,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
     public IReadOnlyDictionary<int, string> Lost => _lost;
 
     /// <inheritdoc cref="ClusterNode.WhyNotWhole"/>
-    public UnavailableException? WhyNotWhole => ports.Machine?.WhyNotWhole;
+    public UnavailableException? WhyNotWhole => ports.Node?.WhyNotWhole;
 
     /// <summary>The store's acceptors, as read at the start of the current round of repair.</summary>
     internal IReadOnlyList<RepairedAcceptor> Acceptors { get; private set; } = [];
@@ -91,8 +91,8 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
     private IReadOnlyList<string>? Gaps => ports switch
     {
         { Store.Plan.Acceptors.Count: 1 } => null,
-        { Machine.Defect: { } defect } => [defect.Text],
-        { Machine: not null } => WhyNotWhole is { } why ? [why.Message] : [],
+        { Node.Defect: { } defect } => [defect.Text],
+        { Node: not null } => WhyNotWhole is { } why ? [why.Message] : [],
         _ => _gaps?.Missing,
     };
 
@@ -104,7 +104,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
     /// </summary>
     public async Task RunAsync(CancellationToken stop)
     {
-        if (ports is { Machine: null, Store: StoreAcceptors { KeepsAlarms: true } store })
+        if (ports is { Node: null, Store: StoreAcceptors { KeepsAlarms: true } store })
         {
             _gaps ??= new GapRepair(store, led, MendSlotAsync, ports.Entropy, ports.Time);
         }
@@ -126,7 +126,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
             {
                 // Read the heights before the pause. Votes that are still in flight to a slow acceptor arrive meanwhile, and are not
                 // mistaken for missing ones.
-                Decided = ports.Machine?.Decided ?? await ReadHeightsAsync(stop);
+                Decided = ports.Node?.Decided ?? await ReadHeightsAsync(stop);
                 await Task.Delay(pause, ports.Time, stop);
                 var cost = await RoundAsync(stop);
 
@@ -199,7 +199,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
         cost += await CompleteErasuresAsync(stop);
         if (cost == 0)
         {
-            cost = await Scrub.RoundAsync(searchesGaps: ports.Machine is null && _gaps?.IsAnyAbsent != true, stop);
+            cost = await Scrub.RoundAsync(searchesGaps: ports.Node is null && _gaps?.IsAnyAbsent != true, stop);
         }
 
         // Repair now the damage that this round's scrub (verification of stored votes) has found. The next round would take it for new
@@ -328,7 +328,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
 
     private void ReportFailures()
     {
-        if (ports.Machine?.Defect is var (text, cause))
+        if (ports.Node?.Defect is var (text, cause))
         {
             _defects.Report(this, new Trouble(BackgroundWork.Mending, text), cause);
         }
@@ -337,7 +337,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
         _failures =
         [
             .. Trouble.Of(BackgroundWork.Mending, Own.Select(own => FindingsOf(own).Undestroyed?.Why)),
-            .. Trouble.Of(BackgroundWork.Mending, ports.Machine?.Failures ?? [_gaps?.Warning]),
+            .. Trouble.Of(BackgroundWork.Mending, ports.Node?.Failures ?? [_gaps?.Warning]),
             .. Scrub.Troubles,
         ];
 
@@ -349,7 +349,7 @@ public sealed partial class VoteRepair(RepairPorts ports, Func<IEnumerable<Shard
         }
     }
 
-    private long CountCopied(RepairedAcceptor own) => ports.Machine?.Fetched ?? _gaps?.CountFilled(own.Number) ?? 0;
+    private long CountCopied(RepairedAcceptor own) => ports.Node?.Fetched ?? _gaps?.CountFilled(own.Number) ?? 0;
 
     private void Report(bool isIdle)
     {

@@ -31,6 +31,6 @@ internal sealed class NodeLinks(PemCheckpointSigner signer, TimeSpan? maxSilence
     public void Dispose() => _links.Values.ToList().ForEach(link => link.Value.Dispose());
 
     private NodeLink Create(string address) => new(
-        address, new PeerCertificates(signer), maxSilence ?? Timeouts.MachineSilence,
-        here?.Machines.NamedLikeThisHost(here.Own.Port) == address ? here.Own.Address : null);
+        address, new PeerCertificates(signer), maxSilence ?? Timeouts.NodeSilence,
+        here?.Nodes.NamedLikeThisHost(here.Own.Port) == address ? here.Own.Address : null);
 }

@@ -18,7 +18,7 @@ internal static class NodePort
     {
         var tls = new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = Timeouts.MachineHandshake,
+            HandshakeTimeout = Timeouts.NodeHandshake,
             OnConnection = _ => new(TlsOf(certificates)),
         };
         var transport = new SharedPort.Factory(new VoteStreamServer(certificates, routes));

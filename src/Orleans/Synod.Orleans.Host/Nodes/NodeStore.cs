@@ -7,11 +7,11 @@ using Synod.Storage.Sqlite;
 namespace Synod.Silo;
 
 /// <summary>The location of one node of a store.</summary>
-/// <param name="Machines">The nodes that have the acceptors.</param>
+/// <param name="Nodes">The nodes that have the acceptors.</param>
 /// <param name="Own">The address at which the others reach this node, and the port on which it listens for votes.</param>
 /// <param name="Data">Its data directory.</param>
 /// <param name="Key">The file of the signing key. The first node of the list makes it for a new store.</param>
-internal sealed record NodeLocation(NodeList Machines, IPEndPoint Own, string Data, string Key)
+internal sealed record NodeLocation(NodeList Nodes, IPEndPoint Own, string Data, string Key)
 {
     /// <summary>The prefix of the shards' origins; null to keep the store's. A new store then derives it from its id.</summary>
     public string? Origin { get; init; }
@@ -178,7 +178,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         Math.Max(await _format.ReadAsync(cancellationToken), Description.Format);
 
     /// <inheritdoc/>
-    public async ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<string>> FindOlderNodesAsync(int format, CancellationToken cancellationToken)
     {
         using var limit = LimitOfOneCall(cancellationToken);
         var places = Acceptors.Plan.All;
@@ -232,7 +232,7 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
         {
             Format = StoreFormats.OfNewStore(location.MaxFormat),
             Timeline = location.Timeline,
-            Machines = location.Machines.Addresses,
+            Machines = location.Nodes.Addresses,
             Id = RandomNumberGenerator.GetHexString(32, lowercase: true),
             Key = Path.GetFullPath(location.Key),
             Backup = backup?.Hash,
@@ -262,16 +262,16 @@ internal sealed class NodeStore : IStoreFormat, IAsyncDisposable
     }
 
     private static PemCheckpointSigner OpenKey(NodeLocation location, bool isNew) =>
-        isNew && !Path.Exists(location.Key) && !location.Machines.IsFirst(location.Own)
+        isNew && !Path.Exists(location.Key) && !location.Nodes.IsFirst(location.Own)
             ? throw new KeyFileException(
-                $"The signing key '{location.Key}' is missing. Start the first node of the list, {location.Machines.Addresses[0]}, "
+                $"The signing key '{location.Key}' is missing. Start the first node of the list, {location.Nodes.Addresses[0]}, "
                 + "which creates the key, and copy it from there. Or create it beforehand with 'synod signing-key create'.")
             : SigningKeyFile.Open(location.Key, isNew, location.Connect);
 
     private string? FindCreationRefusal(NodeLocation location, NodeDescription founder, bool exists)
     {
         // A founder whose first start was interrupted may come back with --must-exist, which the Helm chart sets once any pod is ready.
-        var place = string.Join(',', location.Machines.Addresses);
+        var place = string.Join(',', location.Nodes.Addresses);
         if (location.MustExist && !exists)
         {
             return StoreOptions.Missing(place);

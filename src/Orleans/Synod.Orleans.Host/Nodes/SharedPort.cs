@@ -78,7 +78,7 @@ internal sealed class SharedPort : IConnectionListener
     private async Task ServeAsync(Socket socket)
     {
         using var handshake = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        handshake.CancelAfter(Timeouts.MachineHandshake);
+        handshake.CancelAfter(Timeouts.NodeHandshake);
         try
         {
             var first = new byte[1];

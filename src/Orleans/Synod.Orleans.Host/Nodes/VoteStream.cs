@@ -78,7 +78,7 @@ internal sealed class VoteStream(
     private async Task OpenAsync()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(closing);
-        limit.CancelAfter(Timeouts.MachineHandshake);
+        limit.CancelAfter(Timeouts.NodeHandshake);
         try
         {
             await ExchangeAsync(new VoteStreamConnection(await connect(limit.Token), time, closing), Encoding.UTF8.GetBytes(acceptor));

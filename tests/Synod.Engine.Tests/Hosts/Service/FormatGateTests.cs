@@ -263,7 +263,7 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
             return default;
         }
 
-        public ValueTask<IReadOnlyList<string>> FindOlderMachinesAsync(int format, CancellationToken cancellationToken) =>
+        public ValueTask<IReadOnlyList<string>> FindOlderNodesAsync(int format, CancellationToken cancellationToken) =>
             new(PassingChecks-- > 0 ? [] : ["node 2"]);
     }
 

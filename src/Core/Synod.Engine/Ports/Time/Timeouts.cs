@@ -77,13 +77,13 @@ public static class Timeouts
     public static TimeSpan SignOfLife => Seconds(1);
 
     /// <summary>The timeout for the TLS handshake on the port where a node serves its votes.</summary>
-    public static TimeSpan MachineHandshake => Seconds(10);
+    public static TimeSpan NodeHandshake => Seconds(10);
 
     /// <summary>
     /// How long a CLI command's connection to a node may stay silent before it counts as broken. A silo derives its own limit from
     /// <see cref="Shards.FailoverLimit"/> instead.
     /// </summary>
-    public static TimeSpan MachineSilence => Seconds(12);
+    public static TimeSpan NodeSilence => Seconds(12);
 
     /// <summary>
     /// A silo whose process stalls for longer than this reports that it is not ready. This is shorter than the time that other silos may

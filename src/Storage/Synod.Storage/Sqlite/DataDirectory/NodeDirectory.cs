@@ -61,7 +61,7 @@ public sealed class NodeDirectory : INodeDisk, IAsyncDisposable
 
     /// <summary>Reads the description; null if the directory has none, or is that of a single server.</summary>
     /// <exception cref="StoreDirectoryException">The file cannot be read, or this program does not understand it.</exception>
-    public static NodeDescription? Describe(string path) => StoreManifest.ReadMachine(StoreFiles.In(path).Manifest);
+    public static NodeDescription? Describe(string path) => StoreManifest.ReadNode(StoreFiles.In(path).Manifest);
 
     /// <summary>Opens a node's directory, or claims one that is missing, empty or a single server's.</summary>
     /// <param name="path">The directory.</param>

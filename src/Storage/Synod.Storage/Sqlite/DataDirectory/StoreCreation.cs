@@ -103,7 +103,7 @@ internal static class StoreCreation
 
             PrepareDirectory(files);
             using var held = DirectoryLock.Take(files.Lock);
-            var isTaken = StoreManifest.ReadMachine(files.Manifest) is not null || StoreManifest.Read(files.Manifest) is not null;
+            var isTaken = StoreManifest.ReadNode(files.Manifest) is not null || StoreManifest.Read(files.Manifest) is not null;
             StoreDirectoryException.ThrowIf(isTaken ? $"There is a store in '{files.Root}' already." : null);
             var manifest = Begin(files, acceptors, origin, format, clock, isRestore: true);
             if (signingKey is not null && files.NamedKey is null)

@@ -74,7 +74,7 @@ internal sealed record StoreManifest
 
     /// <summary>Reads the file of one of several nodes; null if it is not there, or is a single server's.</summary>
     /// <exception cref="StoreDirectoryException">It cannot be read, or this program does not understand it.</exception>
-    public static NodeDescription? ReadMachine(string path) => Read(path, (text, isOfNode) => isOfNode ? ParseNode(path, text) : null);
+    public static NodeDescription? ReadNode(string path) => Read(path, (text, isOfNode) => isOfNode ? ParseNode(path, text) : null);
 
     /// <summary>Replaces the file, durably.</summary>
     public void Write(string path) => DurableFile.WriteAllText(path, JsonSerializer.Serialize(this, Json) + "\n");
