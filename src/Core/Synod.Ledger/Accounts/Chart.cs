@@ -65,7 +65,7 @@ public sealed class Chart : IEquatable<Chart>
     /// <summary>Reads a canonical text; false for any other.</summary>
     public static bool TryParse(string? text, [NotNullWhen(true)] out Chart? chart)
     {
-        // A line that is not a rule is skipped here, so that the text does not come out the same.
+        // Invalid lines are left out. The chart's canonical text then differs from the input, so the last comparison fails.
         chart = text?.Split('\n') is [var first, .. var lines]
             && int.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
             && Create(revision, [.. lines.Select(RuleIn).OfType<ChartRule>().Where(rule => rule.Problem() is null)]) is { } read

@@ -126,7 +126,9 @@ internal sealed class LedgerCheck(ChainAuditor?[] chains, ShardLayout layout)
         }
     }
 
-    // A participant settles its books only after it has posted all legs of earlier dates. So this holds whenever each chain was read.
+    // Finds the postings of the coordinator shard whose legs the participant has refused: they are dated before its settled date, and it
+    // has not committed them. A participant settles a date only after it has posted all earlier legs. So such a leg cannot be merely late,
+    // even if the two chains were read at different times.
     private void FindRefused(CrossShardFacts home, CrossShardFacts here, LegVote vote)
     {
         var participant = chains[vote.Shard]!;

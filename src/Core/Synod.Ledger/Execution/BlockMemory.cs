@@ -44,7 +44,7 @@ internal sealed class ChunkedList<T>
     /// <summary>How many there are.</summary>
     public int Count { get; private set; }
 
-    /// <summary>A row.</summary>
+    /// <summary>Returns a row by reference. The reference stays valid when more rows are added.</summary>
     public ref T this[int row]
     {
         get

@@ -51,7 +51,8 @@ internal sealed class PageDelivery(
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)
                 {
-                    // A batch may take longer than a call may. And if one event is at fault, the retries close in on it.
+                    // Retry with half as many events. The batch may have been too large for the call's timeout. And if a single event
+                    // makes the subscriber fail, repeated halving delivers the events before it, and isolates that event.
                     BatchSize = (batch.Length + 1) / 2;
                     throw new SubscriberException($"The grain '{key}' fails at {Describe(batch)}: {e.Message}", e);
                 }

@@ -22,7 +22,7 @@ internal readonly struct RouterCall(IIncomingGrainCallContext context)
     // The estimated memory of a command's objects, not counting its parts of variable size.
     private const int BytesPerCommand = 256;
 
-    // The timeout of one attempt for a call that names none, such as one of a silo's warm-up.
+    // How long a caller is assumed to wait if its ApiCall has no AttemptTime. The calls of a silo's warm-up have none.
     private static readonly TimeSpan DefaultAttemptTime = new RetryPolicy().AttemptTime;
 
     private static readonly ApiReply Overloaded = new(

@@ -13,7 +13,10 @@ internal sealed class DirectoryOpening(StoreFiles files, StoreManifest manifest)
     /// <summary>True if the caller signs blocks, which a copy of a directory must not do before its promotion.</summary>
     public bool RefusesCopy { get; init; }
 
-    /// <summary>Opens all files, and raises a format that this program only reads. The caller holds the directory's lock.</summary>
+    /// <summary>
+    /// Opens the directory's files for writing. If the store's format is older than <see cref="StoreFormats.OldestWritten"/>, it is raised
+    /// to that. The caller must hold the directory's lock.
+    /// </summary>
     /// <exception cref="StoreDirectoryException">A required file is missing, or a file belongs to another store.</exception>
     /// <exception cref="StoreException">A file cannot be opened.</exception>
     public SqliteStoreDirectory Open()
