@@ -109,7 +109,7 @@ internal static class TransactionEndpoints
         return ReadBackAsync(httpContext, caller, ledger, id, done);
     }
 
-    // The hot path. It creates the call and writes the answer itself, since binding and awaiting would cost as much as the work.
+    // For batches, and payments that FastPath does not take. It writes the answer itself, since binding would cost as much as the work.
     private static async Task SubmitAsync(string ledger, HttpContext httpContext) =>
         await (await SubmitBodyAsync(ledger, new GatewayCall(httpContext))).ExecuteAsync(httpContext);
 

@@ -4,7 +4,7 @@ namespace Synod.Engine.Hosts;
 
 /// <summary>
 /// Admits every write of a client, whether it comes over HTTP, from a grain or from the embedded client. It reserves the write's memory,
-/// and sends it to the service (docs/internals/architecture.md, "Admit").
+/// and sends it to the service (docs/internals/architecture.md, "Admit"). Reads pass through it too, and reserve nothing.
 /// </summary>
 /// <param name="memory">The memory for writes.</param>
 public sealed class OperationRunner(ILedgerService ledgers, MemoryBudget memory)
@@ -31,8 +31,8 @@ public sealed class OperationRunner(ILedgerService ledgers, MemoryBudget memory)
             : RunReservedAsync(request, cancellationToken);
 
     /// <summary>
-    /// Runs a request whose caller holds the bytes of <see cref="MemoryFor"/>. An HTTP request does, because its reservation begins before
-    /// its body is read, and lasts until its response is sent.
+    /// Runs a request whose caller holds the bytes of <see cref="MemoryFor"/>, if it needs any. An HTTP request reserves them itself,
+    /// because its reservation begins before its body is read, and lasts until its response is sent.
     /// </summary>
     public ValueTask<T> RunReservedAsync<T>(ServiceRequest<T> request, CancellationToken cancellationToken) =>
         request.SendAsync(ledgers, cancellationToken);

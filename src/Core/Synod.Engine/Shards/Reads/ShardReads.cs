@@ -4,8 +4,8 @@ namespace Synod.Engine.Shards;
 
 /// <summary>
 /// Serves a shard's reads, concurrently with the loop that writes its blocks. A read combines three sources: the in-memory state between
-/// two blocks, the index, and the blocks stored on the acceptors. A block reaches the index before the state, so the index has every block
-/// that the state has, and may be ahead of it.
+/// two blocks, the index, and the blocks stored on the acceptors. A block is queued for the index before it reaches the state, and reads
+/// wait for that queue. So they find every block of the state in the index, which may be ahead of it.
 /// </summary>
 internal sealed partial class ShardReads
 {
