@@ -247,4 +247,17 @@ public class LedgerGrainTests(SharedClusters clusters)
 
         Assert.IsType<CommandResult.Done>((await cluster.Ledger.SubmitAsync([LedgerCluster.Pay("t", "world", "a", 1)], default))[0]);
     }
+
+    // A later version relies on this: it sends the transfers in a new field if this version must not execute the transaction.
+    [Theory]
+    [OnEachStore]
+    public async Task A_transaction_without_transfers_is_refused(StoreKind store)
+    {
+        var cluster = await clusters.OpenBankAsync(store);
+        var emptied = LedgerCluster.Pay("t", "world", "a", 1) with { Transfers = [] };
+
+        var refusal = await Assert.ThrowsAsync<ArgumentException>(() => cluster.Ledger.SubmitAsync([emptied], default));
+
+        Assert.Contains("transfers, not 0", refusal.Message, StringComparison.Ordinal);
+    }
 }

@@ -141,7 +141,7 @@ public class ShardCallCodecTests
     [Fact]
     public void Each_type_in_a_request_has_only_fields_that_the_schema_knows()
     {
-        var types = RequestTypes.FindAll();
+        var types = RequestTypes.OfShards();
         var members = types.SelectMany(type => type.GetMembers(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic));
 
         Assert.Contains(typeof(Surrogates.BoundSurrogate), types);

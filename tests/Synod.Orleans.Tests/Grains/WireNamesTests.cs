@@ -12,6 +12,7 @@ public class WireNamesTests
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
     private const string Request = "request ";
+    private const string Argument = "argument ";
 
     private static readonly string Golden = Checkout.PathOf("tests/Synod.Orleans.Tests/golden/wire-names.txt");
 
@@ -21,14 +22,15 @@ public class WireNamesTests
             .Where(type => type.Namespace?.StartsWith("Synod", StringComparison.Ordinal) == true)
             .SelectMany(type => Conversions(type).Concat(Aliased(type)).Concat(GrainType(type))),
         .. new OperationCatalog().All.SelectMany(Operation),
-        .. RequestTypes.FindAll().SelectMany(FieldsAlwaysSent),
+        .. RequestTypes.OfShards().SelectMany(FieldsAlwaysSent),
+        .. RequestTypes.OfLedgerGrain().Select(type => $"{Argument}{AliasOf(type)} has {CountFields(type)} fields"),
         .. Reasons(),
     ];
 
     [Fact]
     public void No_name_on_the_wire_has_changed()
     {
-        var gone = File.ReadLines(Golden).Except(Current).Where(line => !line.StartsWith(Request, StringComparison.Ordinal)).ToArray();
+        var gone = Outdated().Except(Outdated(Request)).Except(Outdated(Argument)).ToArray();
 
         Assert.True(
             gone.Length == 0,
@@ -38,12 +40,25 @@ public class WireNamesTests
     [Fact]
     public void A_new_field_of_a_request_is_not_sent_at_its_default()
     {
-        var grown = File.ReadLines(Golden).Except(Current).Where(line => line.StartsWith(Request, StringComparison.Ordinal)).ToArray();
+        var grown = Outdated(Request);
 
         Assert.True(
             grown.Length == 0,
             "An older silo would refuse every call with these types, even if the new field is unused. Give each surrogate "
             + $"[OmitDefaultMemberValues]:\n{string.Join('\n', grown)}");
+    }
+
+    [Fact]
+    public void No_argument_of_the_ledger_grain_gains_a_field_unnoticed()
+    {
+        var grown = Outdated(Argument);
+
+        Assert.Contains(typeof(Surrogates.BoundSurrogate), RequestTypes.OfLedgerGrain());
+        Assert.Contains(typeof(Surrogates.ChartRuleSurrogate), RequestTypes.OfLedgerGrain());
+        Assert.True(
+            grown.Length == 0,
+            "An older silo would execute a client app's call without the new field. Follow \"Extend a call of ILedgerGrain\" in "
+            + $"src/CHANGING.md before you remove these lines from wire-names.txt:\n{string.Join('\n', grown)}");
     }
 
     [Fact]
@@ -61,6 +76,9 @@ public class WireNamesTests
             added.Length == 0,
             $"Run: dotnet test tests/Synod.Orleans.Tests --filter WireNames -e UPDATE_WIRE_NAMES=1\n{string.Join('\n', added)}");
     }
+
+    private static string[] Outdated(string start = "") =>
+        [.. File.ReadLines(Golden).Except(Current).Where(line => line.StartsWith(start, StringComparison.Ordinal))];
 
     // A demotion travels as its reason, from which each silo derives the cause.
     private static IEnumerable<string> Reasons() =>
@@ -87,8 +105,10 @@ public class WireNamesTests
         var start = $"{Request}{AliasOf(type)} always sends ";
         return type.IsDefined(typeof(OmitDefaultMemberValuesAttribute))
             ? File.ReadLines(Golden).Where(line => line.StartsWith(start, StringComparison.Ordinal))
-            : [$"{start}{type.GetConstructors().Single().GetParameters().Length} fields"];
+            : [$"{start}{CountFields(type)} fields"];
     }
+
+    private static int CountFields(Type surrogate) => surrogate.GetConstructors().Single().GetParameters().Length;
 
     private static IEnumerable<string> Conversions(Type type) =>
         from converter in type.GetInterfaces()
