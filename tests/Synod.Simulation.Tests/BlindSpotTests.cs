@@ -142,7 +142,7 @@ public class BlindSpotTests
 
     private sealed record Leader(Shard Shard, Link[] Links)
     {
-        public Task ConfirmAsync() => Shard.RunAsync(ConfirmLeadership.Instance, default).AsTask();
+        public Task<ulong> ConfirmAsync() => Shard.RunAsync(ConfirmLeadership.Instance, default).AsTask();
 
         public async Task<CommandResult> OpenAsync(string name)
         {

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Hosts;
 using Synod.Engine.Ports;
-using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;
@@ -102,7 +101,7 @@ internal static class MidnightServer
 
     private static async Task AddAsync(LocalLedgers ledgers, (LedgerName Ledger, SubmitTransaction First)[] added, CancellationToken stop)
     {
-        IShard directory = ledgers.Shards.First();
+        var directory = ledgers.Shards.First();
         foreach (var result in await directory.SubmitAsync([.. added.Select(one => new CreateLedger(one.Ledger, 1))], default, stop))
         {
             Require(result);

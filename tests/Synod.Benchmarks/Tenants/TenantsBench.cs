@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Ports;
-using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 using Synod.Storage.Sqlite;
@@ -93,7 +92,7 @@ internal sealed class TenantsBench(TenantsPlan plan, TextWriter output, Cancella
         await using var ledgers = store.CreateLedgers(
             TimeProvider.System, NullLoggerFactory.Instance, new ShardOptions { SleepAfter = TimeSpan.FromHours(1) });
         await ledgers.StartAsync(stop);
-        IShard directory = ledgers.Shards.First();
+        var directory = ledgers.Shards.First();
         foreach (var tenants in Enumerable.Range(plan.Ledgers, plan.Listed - plan.Ledgers).Chunk(Thousand))
         {
             var results = await directory.SubmitAsync(

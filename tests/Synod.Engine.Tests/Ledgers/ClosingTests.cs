@@ -107,7 +107,7 @@ public class ClosingTests
         var (order, part) = (Pay("order", default(PendingTerms), (On(0, 0), On(1, 1), 100)), TransactionId.Parse("part"));
         await bank.SubmitAsync(order);
         var holds = await bank.HoldsAsync();
-        IShard home = bank.Shards[0];
+        var home = bank.Shards[0];
         Assert.IsType<CommandResult.Done>(await bank.SubmitAsync(new CapturePending(part, order.Id, [new Amount(3)])));
         await Simulated.RunUntilIdleAsync();
         bank.Index.AfterFind = async () =>

@@ -59,7 +59,7 @@ public class MaxFormatTests
         await RequireAsync(LedgersOf(limited));
     }
 
-    private static Task RequireAsync(ILedgerService ledgers) => ledgers.RequireFormatAsync(13, "a test", default).AsTask();
+    private static Task<int> RequireAsync(ILedgerService ledgers) => ledgers.RequireFormatAsync(13, "a test", default).AsTask();
 
     private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
 }

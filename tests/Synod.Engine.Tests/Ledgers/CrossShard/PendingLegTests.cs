@@ -234,7 +234,7 @@ public class PendingLegTests
     {
         await using var bank = await StartAsync(Simulated.Time, new ShardOptions());
         var asset = (await bank.Shards[1].RunAsync(new FindAssets([Seller]), default))[0]!.Value;
-        IShard participant = bank.Shards[1];
+        var participant = bank.Shards[1];
         await participant.SubmitAsync(
             [
                 .. Enumerable.Range(0, LegReconciler.FewLegs + 1).Select(n => new PrepareTransaction(
