@@ -134,6 +134,9 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
         _app.Edit(Wallet, "private static void RequireAccessToBank", "private void RequireAccessToBank");
         _app.Edit(Wallet, "^{WalletLedger.WalletPrefix}", "^tenant-[0-9]+/{WalletLedger.WalletPrefix}");
 
+        // Orleans places grains by the silos' load, which may leave no wallet on the silo that is killed.
+        _app.Edit(Wallet, "public sealed partial class", "[Orleans.Placement.HashBasedPlacement] public sealed partial class");
+
         // A day takes ten seconds, the month never ends, and each finished tick prints a line.
         _app.Edit(Setup, "return silo.", "return silo.Configure<ReminderOptions>(all => all.MinimumReminderPeriod = TimeSpan.Zero).");
         _app.Edit(Wallet, "TimeSpan.FromDays(1)", "TimeSpan.FromSeconds(10)");
