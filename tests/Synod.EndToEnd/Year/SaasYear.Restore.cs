@@ -1,6 +1,6 @@
 namespace Synod.Scenarios.Year;
 
-/// <content>The end of the story: a restore drill, and a restore to a chosen minute on a new timeline and beside the old blobs.</content>
+/// <content>The end of the story: a restore drill, and a restore to a chosen minute on a new timeline and in the same blobs.</content>
 internal sealed partial class SaasYear
 {
     private DateTimeOffset _cut;
@@ -36,7 +36,9 @@ internal sealed partial class SaasYear
         await _deployment.UntilAsleepAsync([Large.Name]);
         Assert.Equal([kept], await _copies.InBlobsAsync([kept, lost]));
         Assert.Equal([kept], await _copies.InVotesAsync([kept, lost]));
-        Assert.ProperSuperset(oldBlobs, await _copies.ListBlobsAsync());
+
+        // Erasures cannot reach the replaced store's index, so the new store deletes it in the background.
+        await Eventually.ReadAsync(_copies.ListBlobsAsync, blobs => !blobs.Overlaps(oldBlobs));
         await Large.RepeatInvoicesAsync();
         await Large.CheckBalancesAsync();
         await _erasures.CheckStoreAsync();
