@@ -37,7 +37,7 @@ public abstract partial class Scenario(Setting setting)
     {
         setting.Played.Add(name);
         var refusal = Enum.GetValues<Feature>().Where(one => needs.HasFlag(one))
-            .Select(setting.RefusalOf).OfType<string>().SingleOrDefault();
+            .Select(setting.RefusalOf).OfType<string>().Distinct().SingleOrDefault();
         var bank = new Bank(setting, $"bank-{Interlocked.Increment(ref Ledgers)}", refusal);
         await (refusal is null ? PlayAsync() : Assert.ThrowsAsync<NotOfferedException>(PlayAsync));
 
