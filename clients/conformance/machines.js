@@ -1,7 +1,9 @@
 // The scenario on three real machines.
 
 import assert from 'node:assert/strict';
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { scratch, serve } from '../console/tests/synod.js';
@@ -85,12 +87,16 @@ async function freePorts(count) {
 }
 
 async function startMachines() {
+  // Each store needs a signing key of its own.
+  const key = scratch('machines.key');
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  writeFileSync(key, privateKey.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
   const free = await freePorts(9);
   const [votes, silos, gateways] = [0, 3, 6].map(at => free.slice(at, at + 3));
   return Promise.all(votes.map(async (port, i) => ({
     siloPort: silos[i],
     ...await serve(
-      `machine-${i}`, '--machines', votes.map(one => `127.0.0.1:${one}`).join(), '--key', scratch('service', 'signing.key'),
+      `machine-${i}`, '--machines', votes.map(one => `127.0.0.1:${one}`).join(), '--key', key,
       '--machine-port', port, '--silo-port', silos[i], '--gateway-port', gateways[i]),
   })));
 }
