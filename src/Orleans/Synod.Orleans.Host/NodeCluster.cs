@@ -13,7 +13,12 @@ internal sealed class NodeCluster(IndexedNode store) : IClusterKind
     private static readonly TimeSpan AcceptorTimeout = TimeSpan.FromSeconds(1);
 
     // A node's acceptor is reached over the network, and is itself the only writer of its votes.
-    public SiloStore SiloStore { get; } = new(store) { HasSlotGrains = false, ListenToVotes = store.Node.ListenToVotes };
+    public SiloStore SiloStore { get; } = new(store)
+    {
+        HasSlotGrains = false,
+        HasSharedStorage = false,
+        ListenToVotes = store.Node.ListenToVotes,
+    };
 
     public string ServiceId => ServiceIds.Default;
 

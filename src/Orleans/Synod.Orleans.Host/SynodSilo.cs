@@ -199,7 +199,8 @@ internal sealed class SynodSilo : IAsyncDisposable
         await using var server = await waiting.ListenAsync(host.Urls, host.Certificate);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var warmUp = WarmUp.FindProblemAsync(
-            Path.GetTempPath(), onNodes: kind.NodeId is not null, silo.GetRequiredService<Serializer>(), end.Token);
+            Path.GetTempPath(), onNodes: kind.NodeId is not null, kind.SiloStore.HasSlotGrains, silo.GetRequiredService<Serializer>(),
+            end.Token);
         var needed = ServingSilos.UntilNeededAsync(silo, kind, end.Token);
         await Task.WhenAny(warmUp, needed);
         await end.CancelAsync();

@@ -30,17 +30,18 @@ internal static class WarmUp
 
     /// <summary>Makes the payments of the warm-up. Returns why they failed, or null if they succeeded.</summary>
     /// <param name="parent">The directory for the scratch store.</param>
-    /// <param name="onNodes">True to send votes as nodes do; false for slot grains.</param>
+    /// <param name="onNodes">True to send votes as nodes do; false for one local acceptor.</param>
+    /// <param name="hasSlotGrains">True if the real silo votes through slot grains.</param>
     /// <param name="serializer">That of the real silo. It builds each codec at its first use, which also compiles code.</param>
     public static async Task<string?> FindProblemAsync(
-        string parent, bool onNodes, Serializer serializer, CancellationToken cancellationToken)
+        string parent, bool onNodes, bool hasSlotGrains, Serializer serializer, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeouts.WarmUpLoad);
         try
         {
             var stop = limit.Token;
-            var run = Task.Run(() => RunAsync(parent, onNodes, serializer, stop), stop);
+            var run = Task.Run(() => RunAsync(parent, onNodes, hasSlotGrains, serializer, stop), stop);
             await run.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await run.WaitAsync(MaxCleanUp, CancellationToken.None);
             return null;
@@ -52,11 +53,12 @@ internal static class WarmUp
         }
     }
 
-    private static async Task RunAsync(string parent, bool onNodes, Serializer serializer, CancellationToken stop)
+    private static async Task RunAsync(string parent, bool onNodes, bool hasSlotGrains, Serializer serializer, CancellationToken stop)
     {
         await using var store = new ScratchStore(parent);
         await store.OpenAsync(onNodes, stop);
-        using var silo = BuildSilo(new SiloStore(store) { HasSlotGrains = !onNodes, HasGauges = false }, serializer);
+        var scratch = new SiloStore(store) { HasSlotGrains = hasSlotGrains, HasSharedStorage = !onNodes, HasGauges = false };
+        using var silo = BuildSilo(scratch, serializer);
         try
         {
             await silo.StartAsync(stop);

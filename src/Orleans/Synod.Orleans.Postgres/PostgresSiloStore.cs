@@ -5,13 +5,24 @@ using Synod.Storage.Tables;
 
 namespace Synod.Orleans.Postgres;
 
-/// <summary>A store on PostgreSQL whose slots are grains.</summary>
-/// <remarks>Orleans' own PostgreSQL storage has no unique key, so two first writes of a slot could both succeed.</remarks>
-internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backend) : SiloStore(store)
+/// <summary>A silo's store on PostgreSQL. Its shards write their votes themselves, as a server's do.</summary>
+/// <remarks>A slot grain would add an activation to every vote, and no safety: that comes from the conditional write of the row.</remarks>
+internal sealed class PostgresSiloStore : SiloStore
 {
-    public SharedTables Tables { get; } = store.Tables;
+    private readonly PostgresBackend _backend;
 
-    public string IndexPath { get; } = store.IndexPath;
+    private PostgresSiloStore(TablesStore store, PostgresBackend backend)
+        : base(store)
+    {
+        _backend = backend;
+        Tables = store.Tables;
+        IndexPath = store.IndexPath;
+        HasSlotGrains = false;
+    }
+
+    public SharedTables Tables { get; }
+
+    public string IndexPath { get; }
 
     public static async Task<PostgresSiloStore> OpenAsync(
         PostgresLocation location, SynodSiloOptions options, int siloPort, Func<Uri, RemoteSigning>? vaults,
@@ -43,6 +54,6 @@ internal sealed class PostgresSiloStore(TablesStore store, PostgresBackend backe
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
-        await backend.DisposeAsync();
+        await _backend.DisposeAsync();
     }
 }

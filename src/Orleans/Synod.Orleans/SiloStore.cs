@@ -4,7 +4,7 @@ using Synod.Hosting;
 
 namespace Synod.Orleans;
 
-/// <summary>A store with the grain storage of its slots. It is disposed after its silo has stopped, and disposes of the store.</summary>
+/// <summary>A store, and how a silo votes in it. It is disposed after its silo has stopped, and disposes of the store.</summary>
 public class SiloStore(Store store) : IAsyncDisposable
 {
     /// <summary>The votes, index and keys.</summary>
@@ -12,6 +12,9 @@ public class SiloStore(Store store) : IAsyncDisposable
 
     /// <summary>True, the default, if every promise and vote goes through the grain of its slot. Otherwise shards write them.</summary>
     public bool HasSlotGrains { get; init; } = true;
+
+    /// <inheritdoc cref="ClusterPorts.HasSharedStorage"/>
+    public bool HasSharedStorage { get; init; } = true;
 
     /// <summary>Registers a listener for the votes of an acceptor in this process. By default there is no such acceptor.</summary>
     public Action<VoteListener> ListenToVotes { get; init; } = _ => { };

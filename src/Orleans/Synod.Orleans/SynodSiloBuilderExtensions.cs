@@ -134,6 +134,7 @@ public static partial class SynodSiloBuilderExtensions
             Store = silo.Store.Id,
             BackupNote = silo.Store.BackupNote,
             CreateSlotStorage = silo.HasSlotGrains ? acceptor => silo.CreateSlotStorage(acceptor, services) : null,
+            HasSharedStorage = silo.HasSharedStorage,
             ListenToVotes = silo.ListenToVotes,
             HasGauges = silo.HasGauges,
             Access = access,

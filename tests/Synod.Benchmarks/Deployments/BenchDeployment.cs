@@ -18,7 +18,7 @@ internal enum DeploymentKind
     /// <summary>The same on the stand-in for Azure's tables, with Azure's latency.</summary>
     LateSilos,
 
-    /// <summary>Silos with slot grains, and one acceptor and the index on PostgreSQL.</summary>
+    /// <summary>Silos with one acceptor and the index on PostgreSQL.</summary>
     Postgres,
 }
 

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Npgsql;
 using Orleans.TestingHost;
 using Synod.Gateway.Tests;
+using Synod.Grains;
 using Synod.Orleans.Tests;
 using Synod.Silo;
 using Synod.Storage.Postgres;
@@ -14,6 +15,55 @@ namespace Synod.Orleans.Postgres.Tests;
 
 public class PostgresSiloTests
 {
+    [FactIf(Has.Postgres)]
+    [Trait("Tier", "Thorough")]
+    public async Task A_silo_votes_without_slot_grains_in_shared_storage_and_continues_the_chain_that_they_wrote()
+    {
+        using var scratch = new Scratch();
+        await using var server = await PostgresServer.CreateAsync();
+        var callsOfSlots = 0;
+        await using (var former = await StartAsync("former", WithSlotGrains))
+        {
+            await Bank.OpenAsync(former.Client);
+            await Bank.SubmitAsync(former.Client, Bank.Pay("t-1"));
+        }
+
+        Assert.NotEqual(0, Interlocked.Exchange(ref callsOfSlots, 0));
+
+        await using var cluster = await StartAsync("next", options => options.UsePostgres(server.Url, scratch["signing.key"]));
+        await Bank.SubmitAsync(cluster.Client, Bank.Pay("t-1"), Bank.Pay("t-2"));
+
+        Assert.Equal(2, await Bank.TillAsync(cluster.Client));
+        Assert.Equal(0, callsOfSlots);
+        Assert.True(cluster.Silos[0].ServiceProvider.GetRequiredService<ClusterPorts>().HasSharedStorage);
+
+        // As in version 2.0.
+        void WithSlotGrains(SynodSiloOptions options) => options.UseStore(async (own, port, stop) =>
+        {
+            var location = new PostgresLocation([server.Url], scratch["signing.key"]);
+            return new SlotGrainsOver(await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, stop));
+        });
+
+        async Task<InProcessTestCluster> StartAsync(string index, Action<SynodSiloOptions> useStore)
+        {
+            var builder = new InProcessTestClusterBuilder(1);
+            builder.ConfigureSilo((_, silo) => silo.AddIncomingGrainCallFilter(CountAsync).AddSynodLedger(options =>
+            {
+                options.Data = scratch[index];
+                useStore(options);
+            }));
+            var started = builder.Build();
+            await started.DeployAsync();
+            return started;
+        }
+
+        Task CountAsync(IIncomingGrainCallContext call)
+        {
+            Interlocked.Add(ref callsOfSlots, call.TargetId.Type.ToString() == "synod.slot" ? 1 : 0);
+            return call.Invoke();
+        }
+    }
+
     [FactIf(Has.Postgres)]
     [Trait("Tier", "Long")]
     public async Task Own_silos_share_the_data_source_of_their_application()
@@ -109,5 +159,14 @@ public class PostgresSiloTests
             () => new ServiceCollection().AddOrleansClient(client => client.UseSynod("postgres://me:secret@db/books")));
 
         Assert.StartsWith("For a store on PostgreSQL, set Databases", refusal.Message, StringComparison.Ordinal);
+    }
+
+    private sealed class SlotGrainsOver(SiloStore opened) : SiloStore(opened.Store)
+    {
+        public override async ValueTask DisposeAsync()
+        {
+            await opened.DisposeAsync();
+            await base.DisposeAsync();
+        }
     }
 }

@@ -20,14 +20,15 @@ public sealed class WarmUpTests : IDisposable
 
     [Theory]
     [Trait("Tier", "Long")]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_rehearsal_makes_its_payments_and_leaves_no_files(bool onNodes)
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_rehearsal_makes_its_payments_and_leaves_no_files(bool onNodes, bool hasSlotGrains)
     {
         using var real = new HostBuilder().UseOrleans(silo => silo.UseLocalhostClustering().AddSynodLedger()).Build();
         var serializer = real.Services.GetRequiredService<Serializer>();
 
-        Assert.Null(await WarmUp.FindProblemAsync(_parent.FullName, onNodes, serializer, default));
+        Assert.Null(await WarmUp.FindProblemAsync(_parent.FullName, onNodes, hasSlotGrains, serializer, default));
         Assert.Empty(_parent.GetFileSystemInfos());
     }
 
@@ -37,12 +38,14 @@ public sealed class WarmUpTests : IDisposable
         var file = Path.Combine(_parent.FullName, "file");
         await File.WriteAllTextAsync(file, "");
 
-        Assert.Contains(file, await WarmUp.FindProblemAsync(file, onNodes: true, null!, default), StringComparison.Ordinal);
+        var problem = await WarmUp.FindProblemAsync(file, onNodes: true, hasSlotGrains: false, null!, default);
+
+        Assert.Contains(file, problem, StringComparison.Ordinal);
     }
 
     [Fact]
     public Task A_stop_ends_a_rehearsal_and_is_not_its_failure() => Assert.ThrowsAnyAsync<OperationCanceledException>(
-        () => WarmUp.FindProblemAsync(_parent.FullName, onNodes: true, null!, new CancellationToken(canceled: true)));
+        () => WarmUp.FindProblemAsync(_parent.FullName, onNodes: true, hasSlotGrains: false, null!, new CancellationToken(canceled: true)));
 
     [Fact]
     public async Task Only_an_old_scratch_directory_that_no_process_uses_is_deleted()

@@ -169,7 +169,7 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
         }
     }
 
-    // Task.Yield would stay on the scheduler of a slot grain. PreferFairness selects the end of the pool's global queue.
+    // Task.Yield would stay on the caller's scheduler. PreferFairness selects the end of the pool's global queue.
     private async Task GatherAsync(List<Request> group)
     {
         var hasGrown = true;

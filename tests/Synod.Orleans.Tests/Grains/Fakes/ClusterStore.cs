@@ -95,6 +95,7 @@ internal sealed class MachineDisks(Scratch scratch, NodeStore[] machines) : Clus
         {
             Store = machine.Id,
             Format = machine,
+            HasSharedStorage = false,
         };
     }
 

@@ -182,9 +182,7 @@ internal sealed partial class SiloHeartbeats
             }
 
             _rule.Suspect(Array.ConvertAll(_places.TickCalls(), silo => silo.ToParsableString()));
-
-            // With slot grains, the votes are in a store that all silos share. A wait for it is then no reason to demote this silo.
-            _rule.Tick(_view.Others, _ports.HasSlotGrains ? health.Excuse(_acceptorTimeout) : health, sinceLast);
+            _rule.Tick(_view.Others, _ports.HasSharedStorage ? health.Excuse(_acceptorTimeout) : health, sinceLast);
             Apply(_rule.IsBeatDue);
             _quorum = _rule.NeedsQuorumProbe ? _quorum ?? new QuorumProbe(_ports.Acceptors, _acceptorTimeout, Time) : null;
             _quorum?.Ask();

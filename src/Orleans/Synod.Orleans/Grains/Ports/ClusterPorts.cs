@@ -25,6 +25,12 @@ public sealed record ClusterPorts : HostPorts
     /// </summary>
     public Func<int, IGrainStorage>? CreateSlotStorage { get; init; }
 
+    /// <summary>
+    /// True, the default, if all silos write their votes to the same storage. A wait for that storage then demotes no silo, since the next
+    /// leader would wait as long. False for nodes, which each have their own disk.
+    /// </summary>
+    public bool HasSharedStorage { get; init; } = true;
+
     /// <summary>The store's record of its last backup; null for a store that keeps no such record.</summary>
     public IBackupNote? BackupNote { get; init; }
 
