@@ -25,16 +25,23 @@ public sealed partial class SynodClient : ISynodClient
     /// <remarks>Turn <c>AllowAutoRedirect</c> off in the HTTP client's handler: a redirect drops the API key.</remarks>
     /// <exception cref="ArgumentException">There is no address, one is not a URL, or the limit of calls is below 1.</exception>
     public SynodClient(HttpClient http, SynodClientOptions? options = null)
-        : this(http, options, ServiceAddresses.Of(http, options), CreateLimiter(options))
+        : this(HttpTransport.Of(http, options), options, ServiceAddresses.Of(http, options), CreateLimiter(options), declarations: null)
     {
     }
 
+    /// <summary>Creates a client with one address, and with a limit of calls of its own.</summary>
+    internal SynodClient(IApiTransport transport, Uri address, SynodClientOptions? options, ClientDeclarations? declarations)
+        : this(transport, options, new ServiceAddresses([address]), CreateLimiter(options), declarations)
+    {
+    }
+
+    /// <summary>Creates a client that keeps to the declarations of an application, if there are any.</summary>
     internal SynodClient(
-        HttpClient http, SynodClientOptions? options, ServiceAddresses addresses, CallLimiter limiter,
-        ClientDeclarations? declarations = null)
+        IApiTransport transport, SynodClientOptions? options, ServiceAddresses addresses, CallLimiter limiter,
+        ClientDeclarations? declarations)
     {
         _options = options ?? new SynodClientOptions();
-        var sender = new RetryingSender(http, addresses, limiter, _options);
+        var sender = new RetryingSender(transport, addresses, limiter, _options);
         _sender = sender;
         if (declarations is not null)
         {
@@ -56,10 +63,6 @@ public sealed partial class SynodClient : ISynodClient
     internal PrefixDeclarations? Prefixes { get; init; }
 
     internal bool IsEmbedded => _direct is not null;
-
-    /// <summary>A client that keeps to the declarations of an application.</summary>
-    internal static SynodClient OfApplication(HttpClient http, SynodClientOptions? options, IServiceProvider services) =>
-        new(http, options, ServiceAddresses.Of(http, options), CreateLimiter(options), ClientDeclarations.Of(services));
 
     /// <summary>Creates the limit of calls in flight, which several clients may share.</summary>
     /// <exception cref="ArgumentException">The limit in the options is below 1.</exception>

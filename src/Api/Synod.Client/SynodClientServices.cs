@@ -47,8 +47,9 @@ public static class SynodClientServices
                 http.Timeout = Timeout.InfiniteTimeSpan;
             })
             .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers))
-            .AddTypedClient((http, provider) =>
-                new SynodClient(http, options, shared ?? ServiceAddresses.Of(http, options), limiter, ClientDeclarations.Of(provider)));
+            .AddTypedClient((http, provider) => new SynodClient(
+                HttpTransport.Of(http, options), options, shared ?? ServiceAddresses.Of(http, options), limiter,
+                ClientDeclarations.Of(provider)));
     }
 
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>

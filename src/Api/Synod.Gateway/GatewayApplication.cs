@@ -77,6 +77,11 @@ public static class GatewayApplication
     /// </summary>
     internal static void UseSynodFastPath(this WebApplication app) => app.UseMiddleware<FastPath>(GatewayParts.From(app.Services));
 
+    /// <summary>The same only for the requests of <c>ISynodClient</c> in a silo, to which no login of the application applies.</summary>
+    internal static void UseSynodFastPathInMemory(this WebApplication app) => app.UseWhen(
+        httpContext => httpContext.Features.Get<BufferedRequest>() is not null,
+        inMemory => inMemory.UseMiddleware<FastPath>(GatewayParts.From(app.Services)));
+
     /// <summary>Maps the routes that every host has, and that an embedded client calls in memory.</summary>
     internal static void MapLedgerRoutes(IEndpointRouteBuilder api, bool mapsDeletion)
     {

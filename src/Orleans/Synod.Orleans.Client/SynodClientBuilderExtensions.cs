@@ -63,8 +63,7 @@ public static class SynodClientBuilderExtensions
         }
 
         var connection = ApiConnection.Of(client);
-        client.Services.AddSingleton<ISynodClient>(
-            services => SynodClient.OfApplication(connection.CreateClient(services), options, services));
+        client.Services.AddSingleton<ISynodClient>(services => connection.CreateClient(services, options));
         LedgerDeclarations.AddLastTo(client.Services);
         return client;
     }

@@ -17,7 +17,7 @@ internal sealed class GatewayPipeline : IStartupFilter
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => Attach + next;
 
-    // On the thread pool: the requests of all callers would otherwise take turns on the scheduler of a grain.
+    // On the thread pool: the code of the gateway and of this silo's shards would otherwise take turns on the calling grain's scheduler.
     public Task<ApiReply> SendAsync(ApiCall call, BufferedRequest sender, CancellationToken cancellationToken) =>
         Task.Run(() => RunAsync(call, sender, cancellationToken), cancellationToken);
 
@@ -57,8 +57,8 @@ internal sealed class GatewayPipeline : IStartupFilter
         http.Request.Headers.Authorization = call.Authorization;
         http.Request.Headers.Accept = call.Accept;
         http.Request.Headers.ContentType = call.ContentType;
-        var author = GrainCaller.Current?.Author;
-        http.Features.Set(sender with { OnBehalfOf = author == AuthorId.None ? null : author });
+        var author = GrainCaller.Current?.Author ?? AuthorId.None;
+        http.Features.Set(author == AuthorId.None ? sender : sender with { OnBehalfOf = author });
         var body = await request.RunAsync(_app.Run);
         return new ApiReply(http.Response.StatusCode, http.Response.Headers.RetryAfter, http.Response.Headers.Link, body);
     }

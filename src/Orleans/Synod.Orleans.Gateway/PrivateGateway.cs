@@ -53,6 +53,7 @@ internal sealed class PrivateGateway : IDisposable
         _app = builder.Build();
         _pipeline.Attach(_app);
         _app.Use((http, next) => AfterDeclarationsAsync(http, next, declarations));
+        _app.UseSynodFastPathInMemory();
         _app.MapSynodGateway();
         additions?.Map(_app);
         _app.UseEndpoints(_ => { }).Build();
@@ -94,19 +95,28 @@ internal sealed class PrivateGateway : IDisposable
 
     private static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options, AwaitDeclarations declarations)
     {
-        // The client only completes creations. The gateway sets the charts before writes.
-        var prefixes = services.GetRequiredService<PrefixDeclarations>();
-        return new SynodClient(new ApiHandler(SendAsync).CreateClient(), options) { Prefixes = prefixes };
+        var sender = new BufferedRequest(IsTrusted: options?.ApiKey is null);
+        GatewayPipeline? gateway = null;
+        return new SynodClient(new ApiCallTransport(SendAsync), ApiCallTransport.Address, options, declarations: null)
+        {
+            // The client only completes creations. The gateway sets the charts before writes.
+            Prefixes = services.GetRequiredService<PrefixDeclarations>(),
+        };
 
         async Task<ApiReply> SendAsync(ApiCall call, CancellationToken cancellationToken)
         {
-            var joined = services.GetRequiredService<SiloReadiness>().Joined;
-            await services.GetRequiredService<SiloStart>().RequireAsync(cancellationToken);
-            await joined.WaitAsync(cancellationToken);
+            gateway ??= await AwaitGatewayAsync(services, cancellationToken);
             await declarations(cancellationToken);
-            var sender = new BufferedRequest(IsTrusted: options?.ApiKey is null);
-            return await services.GetRequiredService<GatewayPipeline>().SendAsync(call, sender, cancellationToken);
+            return await gateway.SendAsync(call, sender, cancellationToken).WaitAsync(cancellationToken);
         }
+    }
+
+    private static async Task<GatewayPipeline> AwaitGatewayAsync(IServiceProvider services, CancellationToken cancellationToken)
+    {
+        var joined = services.GetRequiredService<SiloReadiness>().Joined;
+        await services.GetRequiredService<SiloStart>().RequireAsync(cancellationToken);
+        await joined.WaitAsync(cancellationToken);
+        return services.GetRequiredService<GatewayPipeline>();
     }
 
     // A web server may start before the silo. Requests in memory have waited already, or are those of the declarations.

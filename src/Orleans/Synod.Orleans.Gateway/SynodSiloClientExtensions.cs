@@ -22,8 +22,7 @@ public static class SynodSiloClientExtensions
         GrainAccess.AddTo(silo.Services);
         if (!silo.Services.Any(service => service.ServiceType == typeof(ClusterPorts)))
         {
-            silo.Services.AddSingleton<ISynodClient>(
-                services => SynodClient.OfApplication(new ApiConnection().CreateClient(services), options, services));
+            silo.Services.AddSingleton<ISynodClient>(services => new ApiConnection().CreateClient(services, options));
             LedgerDeclarations.AddLastTo(silo.Services);
             return silo;
         }

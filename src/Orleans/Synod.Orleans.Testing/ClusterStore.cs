@@ -50,8 +50,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
     {
         client.AddOutgoingGrainCallFilter(KeyedGrains.SendKeyAsync);
         var connection = ApiConnection.Of(client);
-        client.Services.TryAddSingleton<ISynodClient>(
-            services => SynodClient.OfApplication(connection.CreateClient(services), options: null, services));
+        client.Services.TryAddSingleton<ISynodClient>(services => connection.CreateClient(services, options: null));
         LedgerDeclarations.AddLastTo(client.Services);
     }
 

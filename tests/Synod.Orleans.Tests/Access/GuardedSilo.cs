@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -26,10 +27,13 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
     public IReadOnlyList<string> RootPaths => [];
 
     /// <summary>The routes, over HTTP.</summary>
-    public IEnumerable<WayIn> Routes => RoutesThrough(_http);
+    public IEnumerable<WayIn> Routes => WaysIn.OfRoutes(Endpoints, _http);
 
     /// <summary>The routes, as a client app reaches them through <see cref="IApiGrain"/>.</summary>
-    public IEnumerable<WayIn> RoutesOverGrains => RoutesThrough(new ApiConnection().CreateClient(_client.Services));
+    public IEnumerable<WayIn> RoutesOverGrains => WaysIn.OfRoutes(
+        Endpoints, new ApiConnection().CreateTransport(_client.Services), ApiCallTransport.Address);
+
+    private IEnumerable<Endpoint> Endpoints => _gateway.DataSources.SelectMany(one => one.Endpoints);
 
     public static async Task<GuardedSilo> StartAsync(Action<ISiloBuilder> addLedger)
     {
@@ -38,7 +42,6 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
         silo._app = silo.Build(addLedger, gatewayPort);
         await silo._app.StartAsync();
         silo._http.BaseAddress = new Uri(silo._app.Urls.Single());
-        silo._http.DefaultRequestHeaders.Accept.ParseAdd("application/json");
 
         var client = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         client.UseOrleansClient(orleans => orleans.UseLocalhostClustering(gatewayPort));
@@ -89,9 +92,6 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
     }
 
     private static int FreePort() => int.Parse(Ports.Free(), CultureInfo.InvariantCulture);
-
-    private IEnumerable<WayIn> RoutesThrough(HttpClient http) =>
-        WaysIn.OfRoutes(_gateway.DataSources.SelectMany(one => one.Endpoints), http);
 
     private WebApplication Build(Action<ISiloBuilder> addLedger, int gatewayPort)
     {

@@ -1,9 +1,9 @@
-using System.Net;
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Synod.Client;
 using Synod.Grains;
 using Synod.Grains.Tests;
 using Synod.Runtime;
@@ -28,11 +28,15 @@ internal static partial class WaysIn
     /// <param name="endpoints">All endpoints of a gateway.</param>
     /// <param name="http">Sends requests to that gateway.</param>
     public static IEnumerable<WayIn> OfRoutes(IEnumerable<Endpoint> endpoints, HttpClient http) =>
+        OfRoutes(endpoints, HttpTransport.Of(http, options: null), http.BaseAddress!);
+
+    /// <summary>The same through any transport of the client.</summary>
+    public static IEnumerable<WayIn> OfRoutes(IEnumerable<Endpoint> endpoints, IApiTransport transport, Uri server) =>
         from route in endpoints.OfType<RouteEndpoint>()
         from method in route.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]
         where method != HttpMethods.Head
         let pattern = "/" + route.RoutePattern.RawText!.TrimStart('/')
-        select new WayIn($"{method} {pattern}", secret => AdmitsAsync(http, method, pattern, secret));
+        select new WayIn($"{method} {pattern}", secret => AdmitsAsync(transport, server, method, pattern, secret));
 
     /// <param name="contract">A grain interface.</param>
     /// <param name="grain">A client app's reference to a grain that has it.</param>
@@ -44,18 +48,16 @@ internal static partial class WaysIn
     // Overloads have aliases of their own.
     private static string NameOf(MethodInfo method) => method.GetCustomAttribute<AliasAttribute>()?.Alias ?? method.Name;
 
-    private static async Task<bool> AdmitsAsync(HttpClient http, string method, string pattern, string? secret)
+    private static async Task<bool> AdmitsAsync(IApiTransport transport, Uri server, string method, string pattern, string? secret)
     {
         var path = Parameter().Replace(pattern, parameter => parameter.Value == "{ledger}" ? "bank" : "1");
-        using var request = new HttpRequestMessage(HttpMethod.Parse(method), path);
-        request.Headers.Authorization = secret is null ? null : new("Bearer", secret);
-        request.Content = method == HttpMethods.Get ? null : new StringContent("{}", Encoding.UTF8, "application/json");
-        using var response = await http.SendAsync(request);
+        var isWrite = method != HttpMethods.Get;
+        var request = new ApiRequest(HttpMethod.Parse(method), path[1..], isWrite ? "{}"u8.ToArray() : null, "application/json", isWrite);
+        var response = await transport.SendAsync(server, request, secret, TimeSpan.FromHours(1), default);
 
         // A store that has lost its keys cannot check any.
-        var body = await response.Content.ReadAsStringAsync();
-        var isClosed = response.StatusCode == HttpStatusCode.ServiceUnavailable && body.Contains(":starting", StringComparison.Ordinal);
-        return response.StatusCode is not (HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden) && !isClosed;
+        var isClosed = response.Status == 503 && Encoding.UTF8.GetString(response.Body).Contains(":starting", StringComparison.Ordinal);
+        return response.Status is not (401 or 403) && !isClosed;
     }
 
     private static async Task<bool> AdmitsAsync(IAddressable grain, MethodInfo method, string? secret)

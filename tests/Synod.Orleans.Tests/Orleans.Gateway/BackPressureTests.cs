@@ -183,7 +183,7 @@ public sealed class BackPressureTests : IAsyncLifetime, IDisposable
     private Task<IReadOnlyList<CommandResult>> PayAsync(int number, CancellationToken cancellationToken = default) =>
         Ledger.SubmitAsync([Payment(number)], cancellationToken);
 
-    private SynodClient NewClient(RetryPolicy retry) => new(new ApiConnection().CreateClient(_app.Services), new() { Retry = retry });
+    private SynodClient NewClient(RetryPolicy retry) => new ApiConnection().CreateClient(_app.Services, new() { Retry = retry });
 
     private Task UntilWaitingAsync(int calls) => Eventually.TrueAsync(() => Limiter.Waiting == calls);
 

@@ -185,7 +185,7 @@ public sealed class KeylessSiloTests : IAsyncLifetime, IDisposable
     }
 
     private static SynodClient ApiOf(IClusterClient client, string? key = null) =>
-        new(new ApiConnection().CreateClient(client.ServiceProvider), new() { ApiKey = key });
+        new ApiConnection().CreateClient(client.ServiceProvider, new() { ApiKey = key });
 
     private static async Task AssertRefusedAsync(IClusterClient client, string reason, string? key = null)
     {

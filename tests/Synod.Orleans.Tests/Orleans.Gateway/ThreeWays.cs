@@ -62,8 +62,7 @@ public abstract class ThreeWays : IAsyncLifetime, IDisposable
 
     protected ISynodClient OverHttp(string? key = null) => new SynodClient(_http, new() { ApiKey = key });
 
-    protected ISynodClient OverGrains(string? key = null) =>
-        new SynodClient(new ApiConnection().CreateClient(App.Services), new() { ApiKey = key });
+    protected ISynodClient OverGrains(string? key = null) => new ApiConnection().CreateClient(App.Services, new() { ApiKey = key });
 
     // A delivery records its progress in the chain, between two calls that are compared.
     private static void SendNoWebhooks(IServiceCollection services) =>

@@ -9,6 +9,7 @@ namespace Synod.Client.Tests;
 public sealed class CallsInFlightTests : IDisposable
 {
     private static readonly RetryPolicy Policy = new();
+    private static readonly Uri Address = new("http://ledger.test");
 
     private readonly HoldingService _service = new();
     private readonly ManualTimeProvider _clock = new();
@@ -20,20 +21,19 @@ public sealed class CallsInFlightTests : IDisposable
     [Fact]
     public async Task The_wait_counts_towards_the_total_time_but_not_towards_that_of_the_attempt()
     {
-        var client = NewClient();
+        var transport = new RecordingTransport(NewHttpClient());
+        var client = new SynodClient(transport, Address, Options, declarations: null);
         Task[] calls = [Pay(client, "t-1"), Pay(client, "t-2"), Pay(client, "t-3"), Pay(client, "t-4")];
-        var attemptTimes = new List<double>();
 
         foreach (var _ in calls)
         {
             var request = await _service.NextAsync();
-            attemptTimes.Add(request.AttemptTime.TotalSeconds);
             _clock.Advance(TimeSpan.FromSeconds(14));
             request.Answer();
         }
 
         await Task.WhenAll(calls);
-        Assert.Equal([20, 20, 20, 18], attemptTimes);
+        Assert.Equal([20, 20, 20, 18], transport.AttemptSeconds);
         Assert.Equal(calls.Length, _service.Count);
     }
 
@@ -135,10 +135,23 @@ public sealed class CallsInFlightTests : IDisposable
     private static Task<Written<TransactionDetails>> Pay(ISynodClient client, string id) =>
         client.SubmitAsync(Samples.Bank, Samples.Transaction(id, 1));
 
-    private SynodClient NewClient(SynodClientOptions? options = null) => new(
-        new HttpClient(_service) { BaseAddress = new Uri("http://ledger.test"), Timeout = Timeout.InfiniteTimeSpan }, options ?? Options);
+    private SynodClient NewClient(SynodClientOptions? options = null) => new(NewHttpClient(), options ?? Options);
 
-    private sealed record HeldRequest(string Target, TimeSpan AttemptTime)
+    private HttpClient NewHttpClient() => new(_service) { BaseAddress = Address, Timeout = Timeout.InfiniteTimeSpan };
+
+    private sealed class RecordingTransport(HttpClient http) : IApiTransport
+    {
+        public List<double> AttemptSeconds { get; } = [];
+
+        public Task<ApiAnswer> SendAsync(
+            Uri server, ApiRequest request, string? apiKey, TimeSpan attemptTime, CancellationToken cancellationToken)
+        {
+            AttemptSeconds.Add(attemptTime.TotalSeconds);
+            return HttpTransport.Of(http, options: null).SendAsync(server, request, apiKey, attemptTime, cancellationToken);
+        }
+    }
+
+    private sealed record HeldRequest(string Target)
     {
         public TaskCompletionSource<HttpStatusCode> Status { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -156,8 +169,7 @@ public sealed class CallsInFlightTests : IDisposable
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            Assert.True(request.Options.TryGetValue(ApiRequest.AttemptTimeKey, out var attemptTime));
-            var held = new HeldRequest(request.RequestUri!.PathAndQuery, attemptTime);
+            var held = new HeldRequest(request.RequestUri!.PathAndQuery);
             Interlocked.Increment(ref _count);
             await _requests.Writer.WriteAsync(held, cancellationToken);
             return new HttpResponseMessage(await held.Status.Task.WaitAsync(cancellationToken))

@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -16,9 +15,6 @@ namespace Synod.Client;
 internal sealed record ApiRequest(HttpMethod Method, string Path, byte[]? Body, string Accept, bool IsWrite)
 {
     private const string Json = "application/json";
-
-    /// <summary>The option of a message with the time for its attempt. The transport over grains reads it, and tells the silo.</summary>
-    public static readonly HttpRequestOptionsKey<TimeSpan> AttemptTimeKey = new("Synod.AttemptTime");
 
     /// <summary>The type of the body.</summary>
     public string ContentType { get; init; } = Json;
@@ -45,25 +41,6 @@ internal sealed record ApiRequest(HttpMethod Method, string Path, byte[]? Body, 
         new(HttpMethod.Patch, path, JsonSerializer.SerializeToUtf8Bytes(body, type), Json, true);
 
     public static ApiRequest Delete(string path) => new(HttpMethod.Delete, path, null, Json, true);
-
-    public HttpRequestMessage ToMessage(Uri server)
-    {
-        var message = new HttpRequestMessage(Method, new Uri(server, Path));
-        message.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(Accept));
-        if (Body is not null)
-        {
-            message.Content = new ByteArrayContent(Body);
-            message.Content.Headers.ContentType = new MediaTypeHeaderValue(ContentType);
-        }
-        else if (IsWrite)
-        {
-            // An empty body, on purpose. The transport silently resends a request without a body when the server hangs up. If that second
-            // connection were refused, the request would look unsent, although the first one may have delivered it.
-            message.Content = new ByteArrayContent([]);
-        }
-
-        return message;
-    }
 }
 
 /// <summary>An answer, read to its end.</summary>

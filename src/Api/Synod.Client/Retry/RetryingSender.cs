@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Net;
-using System.Net.Http.Headers;
 using System.Net.Sockets;
 
 namespace Synod.Client;
@@ -9,7 +7,7 @@ namespace Synod.Client;
 /// Sends a request until it is answered, within the bounds of the <see cref="RetryPolicy"/>. It remembers whether any attempt may have
 /// reached the ledger: only then is a failed write's outcome unknown.
 /// </summary>
-internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses, CallLimiter limiter, SynodClientOptions options)
+internal sealed class RetryingSender(IApiTransport transport, ServiceAddresses addresses, CallLimiter limiter, SynodClientOptions options)
     : ApiSender
 {
     // With several addresses, a node that has not answered is probed: a few times soon, and then less often.
@@ -185,30 +183,7 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            using var message = request.ToMessage(server);
-            message.Options.Set(ApiRequest.AttemptTimeKey, limit);
-            if (options.ApiKey is { } key)
-            {
-                message.Headers.Authorization = new AuthenticationHeaderValue("Bearer", key);
-            }
-
-            using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, either.Token);
-            if (message.Method != request.Method)
-            {
-                // The application's own HTTP client has followed a redirect with a GET, whose answer would pass for the write's.
-                return new Attempt(new ApiAnswer((int)HttpStatusCode.Redirect, [], null) { Location = message.RequestUri }, null);
-            }
-
-            var body = await response.Content.ReadAsByteArrayAsync(either.Token);
-            var answer = new ApiAnswer((int)response.StatusCode, body, RetryAfter(response))
-            {
-                NextPage = ApiAnswer.NextPageIn(Header(response, "Link")),
-                Location = response.IsSuccessStatusCode ? null : response.Headers.Location,
-                IsOfWrite = request.IsWrite,
-                Silo = Header(response, LeaderHints.SiloHeader),
-                Leader = Header(response, LeaderHints.LeaderHeader),
-            };
-            return new Attempt(answer, null);
+            return new Attempt(await transport.SendAsync(server, request, options.ApiKey, limit, either.Token), null);
         }
         catch (Exception exception) when (IsOfTransport(exception))
         {
@@ -224,16 +199,6 @@ internal sealed class RetryingSender(HttpClient http, ServiceAddresses addresses
     private static bool IsOfTransport(Exception exception) =>
         exception is OperationCanceledException or HttpRequestException or IOException or SocketException
         || exception.GetType().FullName!.StartsWith("Polly.", StringComparison.Ordinal);
-
-    private static string? Header(HttpResponseMessage response, string name) =>
-        response.Headers.NonValidated.TryGetValues(name, out var values) ? values.ToString() : null;
-
-    private TimeSpan? RetryAfter(HttpResponseMessage response)
-    {
-        var wanted = response.Headers.RetryAfter;
-        var delay = wanted?.Delta ?? (wanted?.Date - _clock.GetUtcNow());
-        return delay < TimeSpan.Zero ? TimeSpan.Zero : delay;
-    }
 
     private static SynodException GiveUp(Uri server, Attempt attempt, bool mayHaveHappened, int attempts)
     {

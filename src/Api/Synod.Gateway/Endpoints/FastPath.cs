@@ -36,14 +36,16 @@ internal sealed class FastPath(
     public Task InvokeAsync(HttpContext httpContext)
     {
         var request = httpContext.Request;
-        if (!IsSmallSubmission(request, out var ledger) || !IsWriter(request, ledger, out var caller, out var author)
+        var inMemory = httpContext.Features.Get<BufferedRequest>();
+        if (!IsSmallSubmission(request, out var ledger) || !IsWriter(request, inMemory, ledger, out var caller, out var author)
             || !TryPeek(request.BodyReader, out var body))
         {
             return next(httpContext);
         }
 
         // As on the general path, a request over the rate limit is not parsed, and takes no place among those that work.
-        var isCounted = body.IsCompleted && body.Buffer.IsSingleSegment && rates.TryCount(httpContext, caller);
+        var isCounted = body.IsCompleted && body.Buffer.IsSingleSegment
+            && (inMemory is { IsTrusted: true } || rates.TryCount(httpContext, caller));
         var transaction = isCounted ? Read(body.Buffer.FirstSpan, httpContext) : null;
         var submit = transaction is null
             ? null
@@ -105,10 +107,15 @@ internal sealed class FastPath(
     }
 
     // A subset of the callers that AccessMiddleware admits: no tokens, and no rights for single accounts.
-    private bool IsWriter(HttpRequest request, LedgerName ledger, out Caller caller, out AuthorId author)
+    private bool IsWriter(HttpRequest request, BufferedRequest? inMemory, LedgerName ledger, out Caller caller, out AuthorId author)
     {
         caller = Caller.Anyone;
         author = AuthorId.None;
+        if (inMemory is { IsTrusted: true })
+        {
+            return true;
+        }
+
         if (access.IsWaiting || access.IsClosed)
         {
             return false;
@@ -126,7 +133,7 @@ internal sealed class FastPath(
         }
 
         caller = Caller.Of(key);
-        author = key.Author;
+        author = inMemory?.OnBehalfOf ?? key.Author;
         return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
     }
 
@@ -146,6 +153,7 @@ internal sealed class FastPath(
             LeaderHeaders.Add(httpContext.Response, _facts, ledger);
             caller.Require(ledger, transactions);
             limits.Charge(httpContext, caller, transactions.Count);
+            await ServiceCharts.BeforeAsync(submit, parts.Declared, ledgers, CancellationToken.None);
             IReadOnlyList<CommandResult> results;
             using (var report = new RequestReport(submit, requestLog))
             {

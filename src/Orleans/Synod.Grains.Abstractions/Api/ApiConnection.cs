@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
 
 namespace Synod.Grains;
 
@@ -16,10 +17,14 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
         return connection;
     }
 
-    public HttpClient CreateClient(IServiceProvider services)
+    /// <summary>Creates the client of an application, which keeps to its declarations.</summary>
+    public SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options) =>
+        new(CreateTransport(services), ApiCallTransport.Address, options, ClientDeclarations.Of(services));
+
+    public ApiCallTransport CreateTransport(IServiceProvider services)
     {
         var grains = services.GetRequiredService<IGrainFactory>();
-        return new ApiHandler((call, token) => SendAsync(grains, call, token)).CreateClient();
+        return new ApiCallTransport((call, token) => SendAsync(grains, call, token));
     }
 
     public void NotifyGatewayCountChanged(int currentNumberOfGateways, int previousNumberOfGateways, bool connectionRecovered)

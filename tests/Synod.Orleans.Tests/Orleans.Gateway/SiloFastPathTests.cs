@@ -1,0 +1,114 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Client;
+using Synod.Gateway;
+using Synod.Grains;
+using Synod.Ledger;
+
+namespace Synod.Orleans.Tests;
+
+/// <summary>Single payments through <see cref="ISynodClient"/> in an application's own silo, which skip the gateway's routing.</summary>
+[Trait("Tier", "Thorough")]
+public sealed class SiloFastPathTests : IDisposable
+{
+    private readonly Scratch _scratch = new();
+    private readonly RoutedPayments _routed = new();
+
+    public void Dispose() => _scratch.Dispose();
+
+    [Fact]
+    public async Task A_payment_of_the_silo_or_of_a_client_app_is_not_routed_and_gets_the_declared_chart()
+    {
+        await using var silo = await StartAsync(services => services.DeclareSynodLedgers("bank", new() { Chart = Bank.Chart }));
+        using var app = await silo.ConnectAsync();
+        ISynodClient[] clients = [ClientOf(silo), new ApiConnection().CreateClient(app.Services, options: null)];
+
+        foreach (var (number, client) in clients.Index())
+        {
+            // This creates no chart. Only the declared one opens the accounts of the payment.
+            var ledger = LedgerName.Parse($"bank-{number}");
+            await silo.Ledgers.RunAsync(new Engine.Hosts.CreateAndOpenLedger(new CreateLedger(ledger, 1)), default);
+
+            Assert.True((await client.SubmitAsync(ledger, Bank.Pay("t-1"))).IsNew);
+            Assert.False((await client.SubmitAsync(ledger, Bank.Pay("t-1"))).IsNew);
+        }
+
+        Assert.Equal(0, _routed.Count);
+        await clients[0].SubmitManyAsync(LedgerName.Parse("bank-0"), [Bank.Pay("t-2")]);
+        Assert.Equal(1, _routed.Count);
+        await app.StopAsync();
+    }
+
+    [Fact]
+    public async Task The_silos_own_client_needs_no_key_and_has_no_rate_limit()
+    {
+        await using var silo = await StartAsync(services => services.AddSingleton(new GatewayOptions { RequestsPerSecond = 1 }));
+        await Bank.OpenAsync(silo.Grains);
+        await silo.Services.GetRequiredService<ClusterPorts>().Access!.EnsureFirstAsync(Engine.Access.AccessKey.HashOf("synod_a"), default);
+        var once = Patient.Retry with { MaxAttempts = 1 };
+        var own = PrivateGateway.CreateClient(silo.Services, new() { Retry = once });
+        var stranger = PrivateGateway.CreateClient(silo.Services, new() { Retry = once, ApiKey = "synod_b" });
+
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(number => own.SubmitAsync(Bank.Name, Bank.Pay($"t-{number}"))));
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => stranger.SubmitAsync(Bank.Name, Bank.Pay("t-20")));
+
+        Assert.Equal((0, 401, 20), (_routed.Count, refusal.Status, await Bank.TillAsync(silo.Grains)));
+    }
+
+    [Fact]
+    public async Task A_payment_leaves_the_scheduler_of_its_caller_and_stays_in_its_trace()
+    {
+        await using var silo = await StartAsync(_ => { });
+        await Bank.OpenAsync(silo.Grains);
+        var client = ClientOf(silo);
+        var spans = new ConcurrentQueue<(string Name, TaskScheduler Scheduler)>();
+        using var caller = new Activity("caller").Start();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == GatewayTelemetry.Name,
+            Sample = (ref span) => span.TraceId == caller.TraceId ? ActivitySamplingResult.AllData : ActivitySamplingResult.None,
+            ActivityStarted = span => (span.TraceId == caller.TraceId ? spans : []).Enqueue((span.OperationName, TaskScheduler.Current)),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        // Like a grain's, it runs one task at a time.
+        var callers = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+        await callers.StartNew(() => client.SubmitAsync(Bank.Name, Bank.Pay("t-1"))).Unwrap();
+
+        Assert.Equal([("submit-transactions", TaskScheduler.Default)], spans);
+    }
+
+    private static ISynodClient ClientOf(TheirSilo silo) => silo.Services.GetRequiredService<ISynodClient>();
+
+    private Task<TheirSilo> StartAsync(Action<IServiceCollection> configure) => TheirSilo.StartAsync(null, silo =>
+    {
+        configure(silo.Services.AddSingleton<IGatewayAdditions>(_routed));
+        silo.AddSynodLedger(options => options.Data = _scratch.Data).AddSynodClient();
+    });
+
+    /// <summary>Counts the submissions that pass the gateway's routing and access control.</summary>
+    private sealed class RoutedPayments : IGatewayAdditions
+    {
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
+
+        public IReadOnlyList<string> RootPaths => [];
+
+        public void AddServices(IServiceCollection gateway)
+        {
+        }
+
+        public void Map(WebApplication gateway) => gateway.Use((http, next) =>
+        {
+            if (http.Request.Path.Value!.EndsWith("/transactions", StringComparison.Ordinal))
+            {
+                Interlocked.Increment(ref _count);
+            }
+
+            return next(http);
+        });
+    }
+}
