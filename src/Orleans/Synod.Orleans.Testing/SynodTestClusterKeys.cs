@@ -127,7 +127,7 @@ public static class SynodTestClusterKeys
     {
         ArgumentNullException.ThrowIfNull(options);
         var connection = ConnectionOf(client) ?? throw NoClient();
-        return new SynodClient(connection.CreateClient(client!.ServiceProvider), options);
+        return new SynodClient(connection.CreateTransport(client!.ServiceProvider), ApiCallTransport.Address, options, declarations: null);
     }
 
     private static IGrainFactory CreateGrainFactory(IClusterClient? client, string apiKey)
