@@ -114,5 +114,5 @@ public class GatheredCallTests(SharedClusters clusters)
     private static IReadOnlyList<CommandResult> ResultsOf(CallOutcome outcome) => outcome.As<Submitted>().Results;
 
     private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, IShardCall[] calls) =>
-        (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls)).Value;
+        (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls, 0)).Value;
 }

@@ -10,25 +10,20 @@ namespace Synod.Grains.Tests;
 public class LocalShardsTests
 {
     [Fact]
-    public async Task Calls_run_on_the_scheduler_of_their_inbox_and_closing_it_waits_for_them()
+    public async Task Closing_an_inbox_waits_for_its_calls_and_refuses_new_ones()
     {
-        var (scheduler, release) = (new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler, new TaskCompletionSource());
-        var inbox = new LocalInbox(AnswerAsync, scheduler);
-        var running = inbox.TryCallAll([])!;
+        var answer = new TaskCompletionSource<object?>();
+        var call = new UnreadableCall("Any call.");
+        var inbox = new LocalInbox((_, _) => answer.Task);
+        var running = inbox.TryCall(call, 0)!;
 
         var closing = inbox.CloseAsync();
 
-        Assert.True(inbox.TryCallAll([]) is null);
+        Assert.True(inbox.TryCall(call, 0) is null);
         Assert.False(closing.IsCompleted);
-        release.SetResult();
+        answer.SetResult("done");
         await closing;
-        Assert.Same(scheduler, Assert.Single(await running).Answer);
-
-        async Task<CallOutcome[]> AnswerAsync(IShardCall[] calls)
-        {
-            await release.Task;
-            return [new CallOutcome(TaskScheduler.Current, null)];
-        }
+        Assert.Equal("done", (await running).Answer);
     }
 
     [Theory]

@@ -103,7 +103,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
             SubmitCall.OfCaller([tipped], default),
             new OperationCall<string>(new NextEcho(Text: "a")),
             SubmitCall.OfCaller([Bank.Pay("after")], default),
-        ])).Value;
+        ], 0)).Value;
 
         Assert.All(outcomes[1..4], outcome => Assert.IsType<UnreadableCall>(outcome.Answer));
         Assert.Equal("a", outcomes[4].As<OperationResult<string>>().Value);

@@ -9,11 +9,12 @@ namespace Synod.Grains.Tests;
 internal static class ShardGrainCalls
 {
     public static async Task<T> RunAsync<T>(this IShardGrain shard, ShardOperation<T> operation, CancellationToken cancellationToken) =>
-        new CallOutcome(await shard.CallAsync(new OperationCall<T>(operation), cancellationToken)).As<OperationResult<T>>().Value;
+        new CallOutcome(await shard.CallAsync(new OperationCall<T>(operation), 0, cancellationToken)).As<OperationResult<T>>().Value;
 
     public static async Task<IReadOnlyList<CommandResult>> SubmitAsync(
         this IShardGrain shard, IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
-        new CallOutcome(await shard.CallAsync(SubmitCall.OfCaller(commands, submitOptions), cancellationToken)).As<Submitted>().Results;
+        new CallOutcome(await shard.CallAsync(SubmitCall.OfCaller(commands, submitOptions), 0, cancellationToken))
+            .As<Submitted>().Results;
 
     /// <summary>Names a grain call: by its operation if it runs one in a message of its own, and otherwise by its method.</summary>
     public static string NameOf(IGrainCallContext call) =>

@@ -69,9 +69,12 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
     private static readonly TimeSpan PauseAfterDecline = TimeSpan.FromSeconds(1);
 
     private readonly string _key = shard.ToString();
+    private readonly Lock _lock = new();
     private long _declinedAt = Never;
-    private (Slot, Ballot) _lastPushed;
     private int _inFlight;
+
+    // Guarded by _lock.
+    private (Slot, Ballot) _lastPushed;
 
     private IStandbyGrain Standby => field ??= grains.GetGrain<IStandbyGrain>(_key);
 
@@ -84,15 +87,23 @@ internal sealed class StandbyFeed(IGrainFactory grains, ShardLocations places, S
 
     public void Tell(SlotRequest request)
     {
-        if (request is AcceptRequest accept && _lastPushed != (accept.Slot, accept.Ballot) && IsWanted)
+        if (request is AcceptRequest accept && IsWanted && TryMarkPushed(accept))
         {
-            _lastPushed = (accept.Slot, accept.Ballot);
-
             // Blocks are usually held back and pushed in groups. Two cases need a push at once. A standby that has declined pushes, because
             // its own acceptor supplies the blocks, gets a single block so that it can decline again. The standby of the ledger list must
             // not lag.
             var mayWait = Volatile.Read(ref _declinedAt) == Never && shard != ShardKey.Directory;
             Groups.Add(accept.Slot.Number, accept.Value, mayWait);
+        }
+    }
+
+    private bool TryMarkPushed(AcceptRequest accept)
+    {
+        lock (_lock)
+        {
+            var isNew = _lastPushed != (accept.Slot, accept.Ballot);
+            _lastPushed = (accept.Slot, accept.Ballot);
+            return isNew;
         }
     }
 

@@ -11,10 +11,11 @@ namespace Synod.Grains;
 internal interface IShardGrain : IGrainWithStringKey
 {
     /// <summary>Executes a call that has a message of its own, and returns its response.</summary>
+    /// <param name="confirmed">The caller's <see cref="ConfirmedHeight"/>.</param>
     [Alias("call")]
-    Task<object?> CallAsync([Immutable] IShardCall call, CancellationToken cancellationToken);
+    Task<object?> CallAsync([Immutable] IShardCall call, ulong confirmed, CancellationToken cancellationToken);
 
     /// <summary>Starts a batch of calls from several callers, in the given order. Each call succeeds or fails on its own.</summary>
     [Alias("call-all")]
-    Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] IShardCall[] calls);
+    Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] IShardCall[] calls, ulong confirmed);
 }

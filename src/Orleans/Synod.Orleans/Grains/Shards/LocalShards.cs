@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Options;
-using Orleans.Configuration;
 
 namespace Synod.Grains;
 
-/// <summary>Hands batched calls to the shard grains of this silo without a message. They run on the grain's own scheduler.</summary>
-/// <remarks>Call filters do not see these calls. A silo without this service sends messages instead.</remarks>
-internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingOptions> messaging)
+/// <summary>The shards that this silo leads. It calls them without a message, on the caller's thread.</summary>
+/// <remarks>Call filters do not see these calls.</remarks>
+internal sealed class LocalShards(ShardLocations places)
 {
     private readonly ConcurrentDictionary<string, LocalInbox> _inboxes = new();
 
@@ -16,20 +14,20 @@ internal sealed class LocalShards(ShardLocations places, IOptions<SiloMessagingO
     public void Remove(string shard, LocalInbox inbox) => _inboxes.TryRemove(KeyValuePair.Create(shard, inbox));
 
     /// <summary>
-    /// Runs the calls on the shard's local activation, with the same timeout as a message. Returns null if there is no such activation, and
-    /// the caller must then go through Orleans.
+    /// Runs a call on the shard's local activation. Returns null if there is no such activation, and the caller must then call the grain.
+    /// Call it only on the thread pool (<see cref="OnPool"/>).
     /// </summary>
-    public Task<CallOutcome[]>? TryCallAll(string shard, IShardCall[] calls) =>
-        _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard))
-            ? inbox.TryCallAll(calls)?.WaitAsync(messaging.Value.ResponseTimeout, ClusterPorts.SiloTime)
-            : null;
+    /// <param name="confirmed">The caller's <see cref="ConfirmedHeight"/>.</param>
+    public Task<CallOutcome>? TryCall(string shard, IShardCall call, ulong confirmed) =>
+        _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard)) ? inbox.TryCall(call, confirmed) : null;
 }
 
 /// <summary>
-/// Runs and counts the calls that reach one shard activation without a message. Orleans does not know of these calls, so the activation
+/// Runs and counts the calls that reach one shard activation without a grain call. Orleans does not know of these calls, so the activation
 /// must wait for them itself when it deactivates.
 /// </summary>
-internal sealed class LocalInbox(Func<IShardCall[], Task<CallOutcome[]>> answer, TaskScheduler scheduler)
+/// <param name="execute">Executes a call, given its caller's <see cref="ConfirmedHeight"/>.</param>
+internal sealed class LocalInbox(Func<IShardCall, ulong, Task<object?>> execute)
 {
     private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
@@ -38,8 +36,8 @@ internal sealed class LocalInbox(Func<IShardCall[], Task<CallOutcome[]>> answer,
     private int _running;
     private bool _isClosed;
 
-    /// <summary>Queues the calls on the activation's scheduler; null if the inbox is closed.</summary>
-    public Task<CallOutcome[]>? TryCallAll(IShardCall[] calls)
+    /// <summary>Starts a call on this thread; null if the inbox is closed.</summary>
+    public Task<CallOutcome>? TryCall(IShardCall call, ulong confirmed)
     {
         lock (_lock)
         {
@@ -51,7 +49,7 @@ internal sealed class LocalInbox(Func<IShardCall[], Task<CallOutcome[]>> answer,
             _running++;
         }
 
-        return Task.Factory.StartNew(() => RunAsync(calls), CancellationToken.None, TaskCreationOptions.None, scheduler).Unwrap();
+        return RunAsync(call, confirmed);
     }
 
     /// <summary>Takes no more calls, and completes when the running ones have ended.</summary>
@@ -64,11 +62,15 @@ internal sealed class LocalInbox(Func<IShardCall[], Task<CallOutcome[]>> answer,
         }
     }
 
-    private async Task<CallOutcome[]> RunAsync(IShardCall[] calls)
+    private async Task<CallOutcome> RunAsync(IShardCall call, ulong confirmed)
     {
         try
         {
-            return await answer(calls);
+            return new CallOutcome(await execute(call, confirmed));
+        }
+        catch (Exception e)
+        {
+            return new CallOutcome(null, e);
         }
         finally
         {

@@ -36,19 +36,15 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     // batcher, which is harmless.
     private CallBatcher<IShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
 
-    private CallBatcher<IShardCall, CallOutcome> Operations => field ??= new(
-        calls =>
-        {
-            _confirmed.Send();
-            return CallAllAsync(calls);
-        },
-        Time);
+    private CallBatcher<IShardCall, CallOutcome> Operations => field ??= new(CallAllAsync, Time);
 
     private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time) { FindBorrowed = () => Times?.Find(_name) };
 
     public ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
-        Sender.SubmitAsync(commands, submitOptions, cancellationToken);
+        OnPool.IsCurrent
+            ? Sender.SubmitAsync(commands, submitOptions, cancellationToken)
+            : new(SubmitOnPoolAsync(commands, submitOptions, cancellationToken));
 
     public async ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken)
     {
@@ -67,6 +63,11 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     public async ValueTask ReleaseAsync(IdRelease release) =>
         await CallWithRetriesAsync<object?>(new ReleaseCall(release), isSmall: true, CancellationToken.None);
 
+    // A method of its own, so that a caller on the pool allocates no closure.
+    private Task<IReadOnlyList<CommandResult>> SubmitOnPoolAsync(
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken) =>
+        OnPool.RunAsync(() => Sender.SubmitAsync(commands, submitOptions, cancellationToken).AsTask());
+
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
@@ -81,15 +82,15 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
             if (!MayShareMessage(call.Commands))
             {
                 // Orleans itself passes on the trace of a call that has its own message.
-                var answer = await calls.WaitAsync(Grain.CallAsync(call with { Trace = null, TraceState = null }, cancellationToken));
+                var answer = await calls.WaitAsync(Grain.CallAsync(call with { Trace = null, TraceState = null }, 0, cancellationToken));
                 return ReadResponse(call, new CallOutcome(answer)).Results;
             }
 
             cancellationToken.ThrowIfCancellationRequested();
 
             // A call to a shard on this silo needs no message, so it does not wait to share one.
-            var outcome = Local?.TryCallAll(_name, [call]) is { } local
-                ? (await calls.WaitAsync(local).WaitAsync(cancellationToken))[0]
+            var outcome = Local?.TryCall(_name, call, confirmed: 0) is { } local
+                ? await calls.WaitAsync(local).WaitAsync(cancellationToken)
                 : await Commands.CallAsync(call, cancellationToken);
             var submitted = ReadResponse(call, outcome);
             Times?.Note(_name, submitted.Time);
@@ -145,26 +146,31 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     private SiloCalls BeginCall() => places.BeginCall(_name, out var calls) is { } refusal ? throw refusal : calls;
 
     private Task<CallOutcome[]> CallAllAsync(IShardCall[] calls) =>
-        BeginCall().WaitAsync(Local?.TryCallAll(_name, calls) ?? SendAllAsync(calls));
+        BeginCall().WaitAsync(SendAllAsync(calls));
 
-    private async Task<CallOutcome[]> SendAllAsync(IShardCall[] calls) => (await Grain.CallAllAsync(calls)).Value;
+    private async Task<CallOutcome[]> SendAllAsync(IShardCall[] calls) => (await Grain.CallAllAsync(calls, _confirmed.Value)).Value;
 
-    // A small call shares a message with others, and its batcher sends the confirmed height.
-    private async ValueTask<T> CallWithRetriesAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken)
+    private ValueTask<T> CallWithRetriesAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken) =>
+        OnPool.IsCurrent ? RetryAsync<T>(call, isSmall, cancellationToken) : new(RetryOnPoolAsync<T>(call, isSmall, cancellationToken));
+
+    private Task<T> RetryOnPoolAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken) =>
+        OnPool.RunAsync(() => RetryAsync<T>(call, isSmall, cancellationToken).AsTask());
+
+    private async ValueTask<T> RetryAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken)
     {
-        if (!isSmall)
-        {
-            _confirmed.Send();
-        }
-
         var start = Time.GetTimestamp();
         while (true)
         {
             try
             {
+                if (isSmall && Local?.TryCall(_name, call, _confirmed.Value) is { } local)
+                {
+                    return (await BeginCall().WaitAsync(local).WaitAsync(cancellationToken)).As<T>();
+                }
+
                 var outcome = isSmall
                     ? await Operations.CallAsync(call, cancellationToken)
-                    : new CallOutcome(await BeginCall().WaitAsync(Grain.CallAsync(call, cancellationToken)));
+                    : new CallOutcome(await BeginCall().WaitAsync(Grain.CallAsync(call, _confirmed.Value, cancellationToken)));
                 return outcome.As<T>();
             }
             catch (Exception e) when (IsMoving(e) && !cancellationToken.IsCancellationRequested)

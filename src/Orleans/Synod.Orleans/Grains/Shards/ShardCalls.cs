@@ -3,11 +3,12 @@ using System.Runtime.ExceptionServices;
 
 namespace Synod.Grains;
 
-/// <summary>One caller's call to a shard's grain. <see cref="ShardCallCodec"/> serializes it.</summary>
+/// <summary>One caller's call to a shard. <see cref="ShardCallCodec"/> serializes it.</summary>
 internal interface IShardCall
 {
-    /// <summary>Executes the call on the grain's scheduler, and returns its response.</summary>
-    Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken);
+    /// <summary>Executes the call, and returns its response. Call it only on the thread pool (<see cref="OnPool"/>).</summary>
+    /// <param name="confirmed">The caller's <see cref="ConfirmedHeight"/>.</param>
+    Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken);
 }
 
 /// <summary>The response to an <see cref="IShardCall"/>, or its exception.</summary>
@@ -45,7 +46,7 @@ internal sealed record SubmitCall(
         return new SubmitCall(sent, submitOptions, author, Activity.Current?.Id, Activity.Current?.TraceStateString);
     }
 
-    public async Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken)
+    public async Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken)
     {
         Authorship.Current = AuthorId.TryParse(Author, out var author) ? author : AuthorId.None;
         using var activity = ShardTracing.StartSubmission(Trace, TraceState);
@@ -68,8 +69,8 @@ internal sealed class OperationCall<T>(ShardOperation<T> operation) : IOperation
 {
     public ShardOperation Operation => operation;
 
-    public async Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken) =>
-        new OperationResult<T>(await shard.RunAsync(operation, cancellationToken));
+    public async Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken) =>
+        new OperationResult<T>(await shard.RunAsync(operation, confirmed, cancellationToken));
 }
 
 /// <summary>
@@ -83,15 +84,15 @@ internal sealed record OperationResult<T>(T Value);
 [GenerateSerializer, Immutable, Alias("synod.ClaimCall")]
 internal sealed record ClaimCall(IdsAndHomes Ids) : IShardCall
 {
-    public async Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken) =>
-        await shard.ClaimAsync(Ids, cancellationToken);
+    public async Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken) =>
+        await shard.ClaimAsync(Ids, confirmed, cancellationToken);
 }
 
 /// <summary>Ends a reservation that a <see cref="ClaimCall"/> has made.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ReleaseCall")]
 internal sealed record ReleaseCall(IdRelease Release) : IShardCall
 {
-    public async Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken)
+    public async Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken)
     {
         await shard.ReleaseAsync(Release);
         return null;
@@ -106,7 +107,8 @@ internal sealed record ReleaseCall(IdRelease Release) : IShardCall
 [GenerateSerializer, Immutable, Alias("synod.UnreadableCall")]
 internal sealed record UnreadableCall(string Reason) : IShardCall
 {
-    public Task<object?> ExecuteAsync(ShardGrain shard, CancellationToken cancellationToken) => Task.FromResult<object?>(this);
+    public Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken) =>
+        Task.FromResult<object?>(this);
 
     public UnavailableException ToRefusal() => new(
         UnavailableReason.Starting,

@@ -7,13 +7,12 @@ using Orleans.Placement;
 namespace Synod.Grains;
 
 /// <summary>
-/// The grain that hosts a shard. The logic is in <see cref="Shard"/>, whose loop runs on this activation's scheduler for the activation's
-/// whole life.
+/// The grain that places, activates and drains a shard. The logic is in <see cref="Shard"/>, whose loop and calls run on the thread pool.
 /// </summary>
 /// <remarks>
 /// <para>
-/// It is reentrant, so that callers can queue commands while the loop waits for acceptors. Otherwise no command could join the next block
-/// until the previous caller had its response, and the loop itself would wait behind the callers.
+/// Small calls reach an active shard without this grain, through <see cref="LocalShards"/>. The grain passes on all others. It is
+/// reentrant, so that no call waits for the response to another.
 /// </para>
 /// <para>
 /// While silos see the cluster differently, a shard may have a second activation, which is a second proposer. The two depose each other
@@ -32,7 +31,7 @@ namespace Synod.Grains;
 [Reentrant]
 internal sealed partial class ShardGrain(
     ClusterPorts ports, HostParts parts, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options,
-    BackgroundTasks background, IGrainFactory grains, ILoggerFactory logs, LocalShards? local = null)
+    BackgroundTasks background, IGrainFactory grains, ILoggerFactory logs, LeaderMemory memory, LocalShards? local = null)
     : Grain, IShardGrain, IShardActivation, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -40,22 +39,14 @@ internal sealed partial class ShardGrain(
     private readonly CancellationTokenSource _leaving = new();
     private ShardKey? _taken;
     private Shard? _shard;
-
-    // The register that keeps transaction ids unique across shards. Null except in shard 0 of a ledger with several shards.
-    private IdRegister? _register;
+    private ShardEndpoint? _endpoint;
     private Task _loop = Task.CompletedTask;
     private Task _keeper = Task.CompletedTask;
     private CheckpointSaver? _checkpoints;
     private LocalInbox? _inbox;
 
-    // The refusal for a call that arrives while an idle ledger is being closed. The caller retries, which activates the grain again.
-    private static UnavailableException FallingAsleep => new(UnavailableReason.Draining, "The ledger is falling asleep.");
-
     public override async Task OnActivateAsync(CancellationToken cancellationToken)
     {
-        // The call that activates this grain may carry a block height in its request context (see ConfirmedHeight). Remove that height, so
-        // that the shard's loop does not inherit it.
-        _ = ConfirmedHeight.Receive();
         var key = ParseKey(this.GetPrimaryKeyString());
         var info = key == ShardKey.Directory ? new LedgerInfo(key.Ledger, 1, default) : silo.Find(key.Ledger);
         info ??= await AskLedgerAsync(key.Ledger, cancellationToken);
@@ -65,37 +56,9 @@ internal sealed partial class ShardGrain(
             return;
         }
 
-        var (shards, together) = info.Layout;
         _taken = key;
         var standby = await silo.TakeAsync(key, this);
-        _shard = parts.CreateLeader(info, key.Number, Acceptors(key), standby);
-        _loop = _shard.RunLoopAsync(_end.Token);
-        if (shards > 1)
-        {
-            var all = AllShardsOf(_shard, shards);
-            var ledger = new LedgerShards(new LedgerInfo(key.Ledger, shards, default) { Together = together }, all, options, ports.Time);
-            _keeper = background.RunAsync(
-                BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(_shard, logs.CreateLogger<Shard>(), stop), _leaving.Token);
-            if (key.Number == 0)
-            {
-                _register = new IdRegister(all, options, ClusterPorts.SiloTime);
-            }
-        }
-
-        if (ports.Checkpoints is { } log)
-        {
-            _checkpoints = new CheckpointSaver(_shard, log, ports.Time);
-            background.Start(BackgroundWork.Checkpoints, _checkpoints.RunAsync, _leaving.Token);
-        }
-
-        silo.Lead(_shard, _loop, _checkpoints);
-        _inbox = new LocalInbox(ExecuteAllAsync, TaskScheduler.Current);
-        local?.Add(key.ToString(), _inbox);
-        _ = ReportAsync(_shard);
-        if (_shard.Sleep is { } sleep)
-        {
-            _ = EndAfterSleepAsync(sleep);
-        }
+        Lead(parts.CreateLeader(info, key.Number, Acceptors(key), standby), info.Layout);
     }
 
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken)
@@ -125,6 +88,27 @@ internal sealed partial class ShardGrain(
         Return();
     }
 
+    public Task<object?> CallAsync(IShardCall call, ulong confirmed, CancellationToken cancellationToken) => _endpoint is { } endpoint
+        ? OnPool.RunAsync(() => call.ExecuteAsync(endpoint, confirmed, cancellationToken))
+        : RefuseAsDeletedAsync(call);
+
+    public async Task<Immutable<CallOutcome[]>> CallAllAsync(IShardCall[] calls, ulong confirmed)
+    {
+        return new(await Task.WhenAll(Array.ConvertAll(calls, TryCallAsync)));
+
+        async Task<CallOutcome> TryCallAsync(IShardCall call)
+        {
+            try
+            {
+                return new CallOutcome(await CallAsync(call, confirmed, CancellationToken.None));
+            }
+            catch (Exception e)
+            {
+                return new CallOutcome(null, e);
+            }
+        }
+    }
+
     public void Deactivate(string why) => GrainContext.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, why));
 
     public void Dispose()
@@ -143,6 +127,45 @@ internal sealed partial class ShardGrain(
             ? new ShardKey(LedgerName.Parse(ledger), int.Parse(number, NumberStyles.None, CultureInfo.InvariantCulture))
             : throw new FormatException($"'{text}' is not ledger/shard.");
 
+    private void Lead(Shard shard, ShardLayout layout)
+    {
+        var end = _end.Token;
+        _shard = shard;
+        _loop = OnPool.RunDetachedAsync(() => shard.RunLoopAsync(end));
+        IdRegister? register = null;
+        if (layout is (> 1 and var shards, var together))
+        {
+            var all = AllShardsOf(shard, shards);
+            var info = new LedgerInfo(shard.Key.Ledger, shards, default) { Together = together };
+            var ledger = new LedgerShards(info, all, options, ports.Time);
+            _keeper = RunUntilLeavingAsync(BackgroundWork.Holds, stop => ledger.KeepHoldsAsync(shard, logs.CreateLogger<Shard>(), stop));
+            register = shard.Key.Number == 0 ? new IdRegister(all, options, ClusterPorts.SiloTime) : null;
+        }
+
+        if (ports.Checkpoints is { } log)
+        {
+            _checkpoints = new CheckpointSaver(shard, log, ports.Time);
+            _ = RunUntilLeavingAsync(BackgroundWork.Checkpoints, _checkpoints.RunAsync);
+        }
+
+        silo.Lead(shard, _loop, _checkpoints);
+        var endpoint = new ShardEndpoint(shard, register, AskLedgerAsync, silo, fencing, memory, options, ports.Time);
+        _endpoint = endpoint;
+        _inbox = new LocalInbox((call, confirmed) => call.ExecuteAsync(endpoint, confirmed, CancellationToken.None));
+        local?.Add(shard.Key.ToString(), _inbox);
+        _ = ReportAsync(shard);
+        if (shard.Sleep is { } sleep)
+        {
+            _ = EndAfterSleepAsync(sleep);
+        }
+    }
+
+    private Task RunUntilLeavingAsync(BackgroundWork work, Func<CancellationToken, Task> loop)
+    {
+        var leaving = _leaving.Token;
+        return OnPool.RunDetachedAsync(() => background.RunAsync(work, loop, leaving));
+    }
+
     private void Return()
     {
         if (_inbox is not null)
@@ -156,10 +179,17 @@ internal sealed partial class ShardGrain(
         }
     }
 
-    private UnavailableException RefuseAsDeleted()
+    // Commands are refused with results. Their sender would treat an exception as a lost response, and the outcome as unknown.
+    private async Task<object?> RefuseAsDeletedAsync(IShardCall call)
     {
         DeactivateOnIdle();
-        return UnavailableException.Deleted(ParseKey(this.GetPrimaryKeyString()).Ledger);
+        var refusal = UnavailableException.Deleted(ParseKey(this.GetPrimaryKeyString()).Ledger);
+        return call switch
+        {
+            SubmitCall submit => new Submitted(await Shard.AnswerAll(submit.Commands, new CommandResult.Failed(refusal)), Time: null),
+            UnreadableCall => call,
+            _ => throw refusal,
+        };
     }
 
     private DecoratedAcceptors Acceptors(ShardKey key)
@@ -216,59 +246,6 @@ internal sealed partial class ShardGrain(
         catch (UnavailableException)
         {
             // The shard did not recover. Nothing is logged here, since its responses to callers name the cause.
-        }
-    }
-
-    /// <summary>
-    /// Runs an operation on the shard. If the shard has written its final block, the ledger is being deleted. The ledger list is then asked
-    /// whether the deletion is complete, and if so the operation is refused.
-    /// </summary>
-    private async Task<T> UseUnlessDeletedAsync<T>(Func<Shard, ValueTask<T>> use, CancellationToken cancellationToken, bool isUse = true)
-    {
-        var answer = await UseShardAsync(use, cancellationToken, isUse);
-        if (_shard!.HasLastBlock && (await AskLedgerAsync(_shard.Key.Ledger, cancellationToken)).IsDeleted)
-        {
-            throw UnavailableException.Deleted(_shard.Key.Ledger);
-        }
-
-        return answer;
-    }
-
-    /// <summary>Calls the shard, and keeps it from being closed as idle during the call.</summary>
-    private async Task<T> UseShardAsync<T>(Func<Shard, ValueTask<T>> use, CancellationToken cancellationToken, bool isUse = true)
-    {
-        var shard = _shard ?? throw RefuseAsDeleted();
-        if (shard.Sleep is { } sleep && !sleep.TryBeginCall())
-        {
-            throw FallingAsleep;
-        }
-
-        try
-        {
-            await AwaitCurrentAsync(shard, ConfirmedHeight.Receive(), cancellationToken);
-            return await ServiceAnswer.OfAsync(() => use(shard));
-        }
-        finally
-        {
-            shard.Sleep?.EndCall(isUse);
-        }
-    }
-
-    // Waits until the shard has started, and has reached the height that its caller has had confirmed.
-    private async ValueTask AwaitCurrentAsync(Shard shard, ulong confirmed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await shard.Started.WaitAsync(options.SubmitTimeout, ports.Time, cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            // The caller's call then fails with the reason.
-        }
-
-        if (confirmed > 0 && confirmed > shard.Status.Height)
-        {
-            await shard.RunAsync(ConfirmLeadership.Instance, cancellationToken);
         }
     }
 

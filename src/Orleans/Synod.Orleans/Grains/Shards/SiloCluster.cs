@@ -29,7 +29,8 @@ internal sealed class SiloCluster(IGrainFactory grains, ShardLocations places, S
         places.IsActive && places.LeaderOf(shard.ToString()) is { } leader && !leader.Equals(places.Here);
 
     public Task ActivateAsync(ShardKey shard, CancellationToken cancellationToken) =>
-        grains.GetGrain<IShardGrain>(shard.ToString()).CallAsync(new OperationCall<bool>(new VisitShard()), cancellationToken);
+        grains.GetGrain<IShardGrain>(shard.ToString())
+            .CallAsync(new OperationCall<bool>(new VisitShard()), confirmed: 0, cancellationToken);
 
     public Task RunAsync(Func<Task> work) => Task.Run(work);
 

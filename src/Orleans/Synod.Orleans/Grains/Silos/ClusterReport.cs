@@ -72,7 +72,7 @@ internal sealed class ClusterReport(
         try
         {
             await grains.GetGrain<IShardGrain>(shard.Key.ToString())
-                .CallAsync(new OperationCall<ShardHead>(ReadHead.Instance), cancellationToken)
+                .CallAsync(new OperationCall<ShardHead>(ReadHead.Instance), confirmed: 0, cancellationToken)
                 .WaitAsync(_timeout, ports.Time, cancellationToken);
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)

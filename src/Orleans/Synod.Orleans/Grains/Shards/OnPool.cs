@@ -1,0 +1,24 @@
+namespace Synod.Grains;
+
+/// <summary>
+/// Moves work from a grain's scheduler to the thread pool. An <c>await</c> resumes on the scheduler where it began, so a shard's code that
+/// was entered from a grain would otherwise wait for that grain's turns.
+/// </summary>
+internal static class OnPool
+{
+    /// <summary>True if an <c>await</c> on this thread resumes on the thread pool.</summary>
+    public static bool IsCurrent => TaskScheduler.Current == TaskScheduler.Default && SynchronizationContext.Current is null;
+
+    /// <summary>Runs work in the caller's execution context. Unlike <c>Task.Run</c>, it queues the work in the order of the calls.</summary>
+    public static Task<T> RunAsync<T>(Func<Task<T>> work) => Queue(work).Unwrap();
+
+    /// <summary>Runs work that serves many callers, and so must not inherit this caller's author, trace or request context.</summary>
+    public static Task RunDetachedAsync(Func<Task> work)
+    {
+        using var flow = ExecutionContext.SuppressFlow();
+        return Queue(work).Unwrap();
+    }
+
+    private static Task<T> Queue<T>(Func<T> work) => Task.Factory.StartNew(
+        work, CancellationToken.None, TaskCreationOptions.PreferFairness | TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+}
