@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Orleans.Configuration;
 using Orleans.Core.Internal;
 using Orleans.Serialization;
@@ -118,8 +117,9 @@ internal static class WarmUp
             silo.Configure<GrainTypeOptions>(types => types.Classes.RemoveWhere(GrainClasses.IsForeign));
             silo.DedicateToSynod();
 
-            // All calls must be messages, to reach that filter.
-            silo.Services.RemoveAll<LocalShards>();
+            // Small calls must take the way that they take between silos.
+            silo.Configure<LinkOptions>(links => links.LinksToItself = true);
+            silo.Services.AddSingleton(new LinkCodec(serializer));
         });
         return builder.Build();
     }
@@ -138,7 +138,7 @@ internal static class WarmUp
         return app;
     }
 
-    /// <summary>Serializes each call of a shard and its answer, which Orleans does only between silos.</summary>
+    /// <summary>Serializes each call of a shard's grain and its answer, which Orleans does only between silos.</summary>
     private sealed class AsIfRemote(Serializer serializer) : IIncomingGrainCallFilter
     {
         public async Task Invoke(IIncomingGrainCallContext context)

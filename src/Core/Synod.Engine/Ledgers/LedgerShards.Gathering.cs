@@ -46,7 +46,7 @@ public sealed partial class LedgerShards
     {
         var claiming = _router.TryClaimAsync(batch, CancellationToken.None).AsTask();
         var both = Task.WhenAll(claiming, facts);
-        await both.WaitAtMostAsync(CallBatcher.Patience, time);
+        await both.WaitAtMostAsync(PaymentBatcher.Patience, time);
         if (both.IsCompletedSuccessfully)
         {
             return await claiming;

@@ -20,7 +20,7 @@ internal sealed class VoteBatcher(NodeLink link, string store, int acceptor)
 
     private readonly VoteStream _stream = link.StreamTo(store, acceptor, TimeProvider.System);
 
-    private CallBatcher<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MaxVotes);
+    private VoteQueue<(byte[] Place, byte[] Record), VoteOutcome> Requests => field ??= new(SendAsync, TimeProvider.System, MaxVotes);
 
     /// <summary>
     /// True if a record may share a request. The values that nodes decide go alone: a node of another version knows that request,

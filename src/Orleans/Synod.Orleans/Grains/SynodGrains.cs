@@ -50,6 +50,9 @@ public static class SynodGrains
         silo.Services.TryAddSingleton(MemoryBudget.ForWrites(MemoryBudget.Heap, ClusterPorts.SiloTime));
         silo.Services.AddSingleton<LeaderMemory>();
         silo.Services.AddSingleton<LocalShards>();
+        silo.Services.AddSingleton<LinkCodec>();
+        silo.Services.AddSingleton<ShardLinks>();
+        silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(services => services.GetRequiredService<ShardLinks>());
         silo.Services.AddSingleton<ISiloCluster, SiloCluster>();
         silo.Services.AddSingleton(services => StandbySettingsOf(services.GetRequiredService<ClusterPorts>()));
         silo.Services.AddSingleton<SiloShards>();

@@ -207,7 +207,7 @@ public class GatheringTests
         _ = PayAsync(bank, Move("to", 0, 2));
         var beside = PayAsync(bank, Move("beside", 0, 1), Overdraw("poor", 0, 0));
 
-        await bank.Time.AdvanceAsync(CallBatcher.Patience);
+        await bank.Time.AdvanceAsync(PaymentBatcher.Patience);
 
         Assert.Equal(["new", "InsufficientFunds"], await beside);
         Assert.Equal(["new"], await PayAsync(bank, Move("poor", 1, 1)));

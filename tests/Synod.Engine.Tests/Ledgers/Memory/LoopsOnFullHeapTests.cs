@@ -31,7 +31,7 @@ public class LoopsOnFullHeapTests
     public async Task A_batcher_sends_again_after_its_loop_has_run_out_of_memory()
     {
         var time = new FullHeapTime { Failures = 1 };
-        var batcher = new CallBatcher<int, int>(EchoAsync, time);
+        var batcher = new VoteQueue<int, int>(EchoAsync, time, maxVotes: 1);
 
         Assert.Equal(1, await batcher.CallAsync(1, default));
         Assert.Equal(0, time.Failures);

@@ -24,6 +24,9 @@ internal sealed class PaymentBatcher(
     private const int MaxTransfers = 16;
     private const int MaxBytes = 4 << 10;
 
+    /// <summary>How long a group waits for the claim of its ids. After this time, each of its payments runs alone.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
     private readonly Lock _lock = new();
 
     // The dictionary and its lanes are guarded by _lock. Only authors with a payment in progress have a lane.

@@ -17,6 +17,9 @@ public sealed record FindAccount(
     /// <inheritdoc/>
     public string Kind => "find-account";
 
+    /// <inheritdoc/>
+    public override bool IsSmall => AsOf is null;
+
     async ValueTask<AccountView?> ILedgerQuery<AccountView?>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         var shard = ledger.ShardOf(Id);

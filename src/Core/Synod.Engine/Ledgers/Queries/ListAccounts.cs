@@ -24,9 +24,6 @@ public sealed record ListAccounts(
     public string Kind => "list-accounts";
 
     /// <inheritdoc/>
-    public override bool IsLong => true;
-
-    /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
     async ValueTask<AccountList> ILedgerQuery<AccountList>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)

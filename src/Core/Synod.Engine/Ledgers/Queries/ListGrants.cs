@@ -19,9 +19,6 @@ public sealed record ListGrants([Field(1)] GrantFilter Filter, [Field(2)] GrantP
     /// <inheritdoc/>
     public string Kind => "list-grants";
 
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     async ValueTask<GrantList> ILedgerQuery<GrantList>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(Limit);

@@ -25,9 +25,6 @@ public sealed record ListTransactions(
     public string Kind => "list-transactions";
 
     /// <inheritdoc/>
-    public override bool IsLong => true;
-
-    /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
     async ValueTask<TransactionList> ILedgerQuery<TransactionList>.ExecuteAsync(

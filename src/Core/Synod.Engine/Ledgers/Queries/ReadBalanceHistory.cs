@@ -31,9 +31,6 @@ public sealed record ReadBalanceHistory(
     /// <inheritdoc/>
     public string Kind => "read-balance-history";
 
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     // The strong read first posts the account's parts of any cross-shard transactions that other shards have decided.
     async ValueTask<BalanceHistory?> ILedgerQuery<BalanceHistory?>.ExecuteAsync(
         LedgerShards ledger, CancellationToken cancellationToken) => await ledger.RunAsync(new FindAccount(Id), cancellationToken) is null

@@ -19,9 +19,6 @@ public sealed record ReadJournal(
     public string Kind => "read-journal";
 
     /// <inheritdoc/>
-    public override bool IsLong => true;
-
-    /// <inheritdoc/>
     public override bool ReadsHistory => true;
 
     async ValueTask<JournalPage> ILedgerQuery<JournalPage>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)

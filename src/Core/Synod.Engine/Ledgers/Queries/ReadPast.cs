@@ -15,9 +15,6 @@ public sealed record ReadPast([Field(1)] IReadOnlyList<AccountId> Ids, [Field(2)
     /// <inheritdoc/>
     public string Kind => "read-past";
 
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     // First waits until every shard's ledger time has reached the date. Transactions that are decided later are then effective after the
     // date, unless they are backdated.
     async ValueTask<PastAccounts> ILedgerQuery<PastAccounts>.ExecuteAsync(LedgerShards ledger, CancellationToken cancellationToken)

@@ -32,9 +32,6 @@ public sealed record SumAccounts([Field(1)] SumFilter Filter, [Field(2)] string?
     /// <inheritdoc/>
     public string Kind => "sum-accounts";
 
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     /// <summary>
     /// True if the texts are valid prefixes for <see cref="SumFilter.Under"/>, and there are at most <see cref="MaxUnder"/> of them.
     /// </summary>
@@ -211,9 +208,6 @@ internal sealed record MeasureShard([Field(1)] TimeSpan Pause) : ShardOperation<
 internal sealed record SumIfUnchanged([Field(1)] SumFilter Filter, [Field(2)] ShardSize Size, [Field(3)] string? Match = null)
     : ShardOperation<ShardSums?>
 {
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     internal override ValueTask<ShardSums?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.Reads.Sums.SumIfUnchangedAsync(Filter.Matching(Match), Size, cancellationToken);
 }

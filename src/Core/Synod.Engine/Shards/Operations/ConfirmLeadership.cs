@@ -13,6 +13,9 @@ public sealed record ConfirmLeadership : ShardOperation<ulong>
     /// <inheritdoc/>
     public override bool ConfirmsHeight => true;
 
+    /// <inheritdoc/>
+    public override bool IsSmall => true;
+
     internal override async ValueTask<ulong> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ConfirmAsync(cancellationToken);

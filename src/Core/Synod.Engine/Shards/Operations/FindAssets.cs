@@ -7,6 +7,9 @@ namespace Synod.Engine.Shards;
 [WireName("find-assets")]
 public sealed record FindAssets([Field(1)] IReadOnlyList<AccountId> Accounts) : ShardOperation<IReadOnlyList<Asset?>>
 {
+    /// <inheritdoc/>
+    public override bool IsSmall => Accounts.Count <= LinkLimits.MaxItems;
+
     internal override ValueTask<IReadOnlyList<Asset?>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync<IReadOnlyList<Asset?>>(state => Accounts.Select(state.AssetOf).ToArray());
 }

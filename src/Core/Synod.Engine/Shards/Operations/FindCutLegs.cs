@@ -22,9 +22,6 @@ internal sealed record FindCutLegs([Field(1)] ulong[] Sizes, [Field(2)] ulong? F
     private const ulong BlocksAfter = 4_096;
     private const ulong EntriesAfter = 65_536;
 
-    /// <inheritdoc/>
-    public override bool IsLong => true;
-
     internal override async ValueTask<PostedLeg[]> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);

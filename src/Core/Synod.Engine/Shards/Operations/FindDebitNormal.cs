@@ -8,6 +8,8 @@ namespace Synod.Engine.Shards;
 [WireName("find-debit-normal")]
 internal sealed record FindDebitNormal([Field(1)] IReadOnlyList<AccountId> Ids) : ShardOperation<IReadOnlyList<AccountId>>
 {
+    public override bool IsSmall => Ids.Count <= LinkLimits.MaxItems;
+
     internal override async ValueTask<IReadOnlyList<AccountId>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         // An account's normal side never changes, so only an account that is not found locally needs a strong read.

@@ -9,7 +9,7 @@ public sealed record FindKnownIds([Field(1)] IReadOnlyList<TransactionId> Ids, [
     : ShardOperation<IReadOnlyList<TransactionId>>
 {
     /// <inheritdoc/>
-    public override bool IsSmall => Ids.Count <= CallBatcher.Few;
+    public override bool IsSmall => Ids.Count <= LinkLimits.MaxItems;
 
     internal override async ValueTask<IReadOnlyList<TransactionId>> ExecuteAsync(
         LoadedShard shard, CancellationToken cancellationToken)

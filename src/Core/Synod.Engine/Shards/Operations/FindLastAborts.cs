@@ -7,6 +7,9 @@ namespace Synod.Engine.Shards;
 [WireName("find-last-aborts")]
 public sealed record FindLastAborts([Field(1)] IReadOnlyList<TransactionId> Ids) : ShardOperation<IReadOnlyList<int>>
 {
+    /// <inheritdoc/>
+    public override bool IsSmall => Ids.Count <= LinkLimits.MaxItems;
+
     internal override async ValueTask<IReadOnlyList<int>> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnavailable();

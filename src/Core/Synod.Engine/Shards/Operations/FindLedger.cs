@@ -6,6 +6,9 @@ namespace Synod.Engine.Shards;
 [WireName("find-ledger")]
 public sealed record FindLedger([Field(1)] LedgerName Name) : ShardOperation<LedgerInfo?>
 {
+    /// <inheritdoc/>
+    public override bool IsSmall => true;
+
     internal override ValueTask<LedgerInfo?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>
         shard.ReadStateAsync(state => LedgerInfo.FindIn(state, Name));
 }

@@ -5,6 +5,9 @@ namespace Synod.Engine.Shards;
 public sealed record FindShardTransaction([Field(1)] TransactionId Id, [Field(2)] ReadConsistency Consistency)
     : ShardOperation<TransactionView?>
 {
+    /// <inheritdoc/>
+    public override bool IsSmall => true;
+
     internal override async ValueTask<TransactionView?> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         var reads = shard.Reads;

@@ -9,7 +9,7 @@ namespace Synod.Engine.Shards;
 [WireName("find-step-facts")]
 internal sealed record FindStepFacts([Field(1)] TransactionBatch Transfers, [Field(2)] int Decided) : ShardOperation<StepFacts>
 {
-    public override bool IsSmall => Transfers.Count <= CallBatcher.Few;
+    public override bool IsSmall => Transfers.Count <= LinkLimits.MaxItems;
 
     internal override async ValueTask<StepFacts> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {

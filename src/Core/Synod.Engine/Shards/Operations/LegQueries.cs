@@ -47,6 +47,8 @@ internal sealed record ListAccountLegs([Field(1)] IReadOnlyList<AccountId> Ids) 
 [WireName("find-legs")]
 internal sealed record FindLegs([Field(1)] int Home, [Field(2)] IReadOnlyList<TransactionId> Ids) : ShardOperation<OpenLegs>
 {
+    public override bool IsSmall => Ids.Count <= LinkLimits.MaxItems;
+
     internal override async ValueTask<OpenLegs> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         await shard.ReadyAsync(ReadConsistency.Local, cancellationToken);

@@ -23,9 +23,6 @@ public sealed record ListLedgers(
     /// <summary>The value for <see cref="States"/> that selects all ledgers, including deleted ones.</summary>
     public static LedgerState[] AllStates => Enum.GetValues<LedgerState>();
 
-    /// <inheritdoc/>
-    public override bool IsLong => Among is null;
-
     /// <summary>Asks for one ledger, in any state.</summary>
     public static ListLedgers Named(LedgerName name) => new(1, States: AllStates, Among: [name]);
 

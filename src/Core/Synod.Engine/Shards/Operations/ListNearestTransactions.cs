@@ -15,8 +15,6 @@ internal sealed record ListNearestTransactions([Field(1)] TransactionFilter Filt
     private const int EntriesPerTransaction = 3;
     private const int SpareEntries = 32;
 
-    public override bool IsLong => true;
-
     public override bool ReadsHistory => true;
 
     internal override ValueTask<TransactionList> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken) =>

@@ -6,6 +6,9 @@ namespace Synod.Engine.Shards;
 [WireName("read-account-versions")]
 public sealed record ReadAccountVersions([Field(1)] IReadOnlyList<AccountId> Accounts) : ShardOperation<IReadOnlyList<AccountVersion>>
 {
+    /// <inheritdoc/>
+    public override bool IsSmall => Accounts.Count <= LinkLimits.MaxItems;
+
     internal override async ValueTask<IReadOnlyList<AccountVersion>> ExecuteAsync(
         LoadedShard shard, CancellationToken cancellationToken)
     {

@@ -7,6 +7,9 @@ public sealed record ReadHead : ShardOperation<ShardHead>
     /// <summary>The one instance that callers need, since the operation has no arguments.</summary>
     public static ReadHead Instance { get; } = new();
 
+    /// <inheritdoc/>
+    public override bool IsSmall => true;
+
     internal override ValueTask<ShardHead> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)
     {
         shard.Life.ThrowIfUnreadable();

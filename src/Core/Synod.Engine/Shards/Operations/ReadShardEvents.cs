@@ -21,8 +21,6 @@ internal sealed record ReadShardEvents(
     [Field(5)] Timeline Timeline = default)
     : ShardOperation<ShardEvents>
 {
-    public override bool IsLong => true;
-
     public override bool ReadsHistory => true;
 
     internal override async ValueTask<ShardEvents> ExecuteAsync(LoadedShard shard, CancellationToken cancellationToken)

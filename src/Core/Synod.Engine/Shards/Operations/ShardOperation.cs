@@ -12,15 +12,12 @@ namespace Synod.Engine.Shards;
 /// </remarks>
 public abstract record ShardOperation
 {
-    /// <summary>True if the operation takes much CPU time. A silo then runs it on another thread than the shard's loop.</summary>
-    public virtual bool IsLong => false;
-
     /// <summary>True if the operation may read many blocks. A silo then cancels it after <see cref="ShardOptions.ReadTimeout"/>.</summary>
     public virtual bool ReadsHistory => false;
 
     /// <summary>
-    /// True if the operation and its result are small and quick, so that it may share a message with other calls
-    /// (<see cref="CallBatcher"/>).
+    /// True if the operation and its result are small, and it ends soon without being cancelled. A silo then sends it over a
+    /// <see cref="ShardLink"/>, and not in a message of its own.
     /// </summary>
     public virtual bool IsSmall => false;
 

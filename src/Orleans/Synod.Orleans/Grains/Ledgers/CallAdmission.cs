@@ -20,11 +20,8 @@ internal sealed class CallAdmission(CallLimiter limiter, RefusedCalls refused, I
     /// </summary>
     public const int MaxCalls = 2_048;
 
-    /// <summary>
-    /// The most calls that run at once for one ledger: enough to fill two batched messages to the ledger's shard, the one in flight and the
-    /// next.
-    /// </summary>
-    public const int MaxCallsOfLedger = 2 * CallBatcher.MaxCalls;
+    /// <summary>The most calls that run at once for one ledger. The other half of the silo's calls stays free for other ledgers.</summary>
+    public const int MaxCallsOfLedger = MaxCalls / 2;
 
     /// <summary>After this wait, a call is refused if the queue is too long to be served in time.</summary>
     /// <remarks>

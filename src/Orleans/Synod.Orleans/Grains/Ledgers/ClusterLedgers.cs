@@ -4,18 +4,18 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Grains;
 
 /// <summary>
-/// The <see cref="LedgerService"/> of a silo. It reaches each shard through the shard's grain, on whichever silo leads it.
+/// The <see cref="LedgerService"/> of a silo. It reaches each shard on whichever silo leads it.
 /// </summary>
 internal sealed class ClusterLedgers(
     IGrainFactory grains, HostParts parts, ShardLocations places, SiloReadiness readiness, SiloShards shards, SiloReport report,
     ClusterReport cluster, ClusterWrites writes, ClusterLag lag, SiloFencing fencing, ClusterHeads heads, ClusterPoller poller,
-    ILogger<RemoteShard> log, LocalShards? local = null)
+    ILogger<RemoteShard> log, ShardLinks links)
     : LedgerService
 {
     private readonly ConcurrentDictionary<LedgerName, OpenLedger> _open = new();
     private readonly SiloAliases _aliases = new(parts.Ports.Signer);
     private readonly SiloTimes _times = new(places);
-    private readonly RemoteShard _ledgerList = new(grains, places, ShardKey.Directory, parts.Options, log);
+    private readonly RemoteShard _ledgerList = new(grains, places, ShardKey.Directory, parts.Options, log) { Links = links };
 
     public override UnavailableException? Unavailable => fencing.Fence ?? readiness.Unavailable;
 
@@ -116,7 +116,7 @@ internal sealed class ClusterLedgers(
     }
 
     private Func<int, RemoteShard> NewShard(LedgerInfo info) =>
-        number => new RemoteShard(grains, places, new ShardKey(info.Name, number), parts.Options, log) { Times = _times, Local = local };
+        number => new RemoteShard(grains, places, new ShardKey(info.Name, number), parts.Options, log) { Times = _times, Links = links };
 
     private sealed class OpenLedger(LedgerShards router)
     {

@@ -30,12 +30,14 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
     private static readonly GrainType Shards = GrainType.Create(GrainTypes.Shard);
     private static readonly GrainType Standbys = GrainType.Create(GrainTypes.Standby);
     private static readonly GrainType Silos = GrainType.Create(GrainTypes.Silo);
+    private static readonly GrainType Links = GrainType.Create(GrainTypes.Link);
     private static readonly GrainType Routers = GrainType.Create(GrainTypes.Ledger);
     private static readonly TimeSpan ListDelay = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns true if this directory places the grain.</summary>
     public static bool Has(GrainId grain) =>
-        grain.Type == Slots || grain.Type == Shards || grain.Type == Standbys || grain.Type == Silos || grain.Type == Routers;
+        grain.Type == Slots || grain.Type == Shards || grain.Type == Standbys || grain.Type == Silos || grain.Type == Links
+        || grain.Type == Routers;
 
     /// <summary>Returns the address of a grain that this directory places; null while no active silo can host it.</summary>
     public GrainAddress? Find(GrainId grain)
@@ -43,6 +45,7 @@ internal sealed class ComputedDirectory(ShardLocations places) : IGrainDirectory
         var silo = grain.Type == Slots ? places.OfSlots
             : grain.Type == Standbys ? places.StandbyOf(grain.Key.ToString()!)
             : grain.Type == Silos ? SiloAddress.FromParsableString(grain.Key.ToString()!)
+            : grain.Type == Links ? LinkKey.ReceiverIn(grain.Key.ToString()!)
             : grain.Type == Routers ? places.IsActive ? places.Here : null
             : places.LeaderOf(grain.Key.ToString()!);
         return silo is null ? null : new GrainAddress { GrainId = grain, SiloAddress = silo };

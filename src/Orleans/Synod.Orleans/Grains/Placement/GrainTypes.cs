@@ -10,5 +10,6 @@ internal static class GrainTypes
     public const string Shard = "synod.shard";
     public const string Standby = "synod.follower";
     public const string Silo = "synod.silo";
+    public const string Link = "synod.link";
     public const string Ledger = "synod.ledger";
 }

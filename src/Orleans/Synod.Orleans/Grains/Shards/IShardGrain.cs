@@ -4,8 +4,8 @@ namespace Synod.Grains;
 
 /// <summary>The grain interface of a shard, which offers <see cref="IShard"/> to all silos. The key is "ledger/shard".</summary>
 /// <remarks>
-/// Every call may interleave with every other, and with the shard's own loop (see <see cref="ShardGrain"/>). A new operation needs no new
-/// method, which an older silo could not refuse cleanly.
+/// Every call may interleave with every other (see <see cref="ShardGrain"/>). A new operation needs no new method,
+/// which an older silo could not refuse cleanly.
 /// </remarks>
 [Alias("synod.IShardGrain")]
 internal interface IShardGrain : IGrainWithStringKey
@@ -14,8 +14,4 @@ internal interface IShardGrain : IGrainWithStringKey
     /// <param name="confirmed">The caller's <see cref="ConfirmedHeight"/>.</param>
     [Alias("call")]
     Task<object?> CallAsync([Immutable] IShardCall call, ulong confirmed, CancellationToken cancellationToken);
-
-    /// <summary>Starts a batch of calls from several callers, in the given order. Each call succeeds or fails on its own.</summary>
-    [Alias("call-all")]
-    Task<Immutable<CallOutcome[]>> CallAllAsync([Immutable] IShardCall[] calls, ulong confirmed);
 }

@@ -18,7 +18,7 @@ internal sealed class LocalShards(ShardLocations places)
     /// Call it only on the thread pool (<see cref="OnPool"/>).
     /// </summary>
     /// <param name="confirmed">The caller's <see cref="ConfirmedHeight"/>.</param>
-    public Task<CallOutcome>? TryCall(string shard, IShardCall call, ulong confirmed) =>
+    public Task<CallOutcome?>? TryCall(string shard, IShardCall call, ulong confirmed) =>
         _inboxes.TryGetValue(shard, out var inbox) && places.Here.Equals(places.LeaderOf(shard)) ? inbox.TryCall(call, confirmed) : null;
 }
 
@@ -37,7 +37,7 @@ internal sealed class LocalInbox(Func<IShardCall, ulong, Task<object?>> execute)
     private bool _isClosed;
 
     /// <summary>Starts a call on this thread; null if the inbox is closed.</summary>
-    public Task<CallOutcome>? TryCall(IShardCall call, ulong confirmed)
+    public Task<CallOutcome?>? TryCall(IShardCall call, ulong confirmed)
     {
         lock (_lock)
         {
@@ -62,7 +62,7 @@ internal sealed class LocalInbox(Func<IShardCall, ulong, Task<object?>> execute)
         }
     }
 
-    private async Task<CallOutcome> RunAsync(IShardCall call, ulong confirmed)
+    private async Task<CallOutcome?> RunAsync(IShardCall call, ulong confirmed)
     {
         try
         {

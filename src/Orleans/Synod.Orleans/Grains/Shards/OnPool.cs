@@ -6,6 +6,8 @@ namespace Synod.Grains;
 /// </summary>
 internal static class OnPool
 {
+    private const TaskCreationOptions InOrder = TaskCreationOptions.PreferFairness | TaskCreationOptions.DenyChildAttach;
+
     /// <summary>True if an <c>await</c> on this thread resumes on the thread pool.</summary>
     public static bool IsCurrent => TaskScheduler.Current == TaskScheduler.Default && SynchronizationContext.Current is null;
 
@@ -19,6 +21,12 @@ internal static class OnPool
         return Queue(work).Unwrap();
     }
 
-    private static Task<T> Queue<T>(Func<T> work) => Task.Factory.StartNew(
-        work, CancellationToken.None, TaskCreationOptions.PreferFairness | TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+    /// <inheritdoc cref="RunDetachedAsync(Func{Task})"/>
+    public static Task RunDetachedAsync(Action work)
+    {
+        using var flow = ExecutionContext.SuppressFlow();
+        return Task.Factory.StartNew(work, CancellationToken.None, InOrder, TaskScheduler.Default);
+    }
+
+    private static Task<T> Queue<T>(Func<T> work) => Task.Factory.StartNew(work, CancellationToken.None, InOrder, TaskScheduler.Default);
 }

@@ -27,16 +27,10 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     /// </summary>
     public SiloTimes? Times { get; init; }
 
-    /// <summary>Calls shards on this silo without an Orleans message; null to send a message for every call.</summary>
-    public LocalShards? Local { get; init; }
+    /// <summary>Carries the small calls; null to send each call in a message of its own.</summary>
+    public ShardLinks? Links { get; init; }
 
     private IShardGrain Grain => field ??= grains.GetGrain<IShardGrain>(_name);
-
-    // Commands and operations have separate batchers, so that an operation does not wait for a command's block. A race may create a second
-    // batcher, which is harmless.
-    private CallBatcher<IShardCall, CallOutcome> Commands => field ??= new(CallAllAsync, Time);
-
-    private CallBatcher<IShardCall, CallOutcome> Operations => field ??= new(CallAllAsync, Time);
 
     private CommandSender Sender => field ??= new CommandSender(this, SendAsync, options, Time) { FindBorrowed = () => Times?.Find(_name) };
 
@@ -58,7 +52,7 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     }
 
     public ValueTask<IdClaim> ClaimAsync(IdsAndHomes ids, CancellationToken cancellationToken) =>
-        CallWithRetriesAsync<IdClaim>(new ClaimCall(ids), isSmall: ids.Homes.Length <= CallBatcher.Few, cancellationToken);
+        CallWithRetriesAsync<IdClaim>(new ClaimCall(ids), isSmall: ids.Homes.Length <= LinkLimits.MaxItems, cancellationToken);
 
     public async ValueTask ReleaseAsync(IdRelease release) =>
         await CallWithRetriesAsync<object?>(new ReleaseCall(release), isSmall: true, CancellationToken.None);
@@ -79,20 +73,8 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
         var call = SubmitCall.OfCaller(commands, submitOptions);
         try
         {
-            if (!MayShareMessage(call.Commands))
-            {
-                // Orleans itself passes on the trace of a call that has its own message.
-                var answer = await calls.WaitAsync(Grain.CallAsync(call with { Trace = null, TraceState = null }, 0, cancellationToken));
-                return ReadResponse(call, new CallOutcome(answer)).Results;
-            }
-
-            cancellationToken.ThrowIfCancellationRequested();
-
-            // A call to a shard on this silo needs no message, so it does not wait to share one.
-            var outcome = Local?.TryCall(_name, call, confirmed: 0) is { } local
-                ? await calls.WaitAsync(local).WaitAsync(cancellationToken)
-                : await Commands.CallAsync(call, cancellationToken);
-            var submitted = ReadResponse(call, outcome);
+            var isSmall = commands.Count is > 0 and <= LinkLimits.MaxItems;
+            var submitted = ReadResponse(call, await CallOnceAsync(call, isSmall, calls, cancellationToken));
             Times?.Note(_name, submitted.Time);
             return submitted.Results;
         }
@@ -120,11 +102,6 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
     private static CommandResult[] AllFailed(IReadOnlyList<Command> commands, UnavailableException why) =>
         [.. Enumerable.Repeat(new CommandResult.Failed(why), commands.Count)];
 
-    // Returns true if a call may share a message with other callers' calls: it must have few commands, all well-formed. A malformed command
-    // may fail to serialize, which would fail all calls in the message.
-    private static bool MayShareMessage(IReadOnlyList<Command> commands) =>
-        commands.Count is > 0 and <= CallBatcher.Few && FindProblem(commands) is null;
-
     private static string? FindProblem(IReadOnlyList<Command> commands)
     {
         if (commands is TransactionBatch or StepBatch)
@@ -143,12 +120,19 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
         return null;
     }
 
-    private SiloCalls BeginCall() => places.BeginCall(_name, out var calls) is { } refusal ? throw refusal : calls;
+    private async ValueTask<CallOutcome> CallOnceAsync(IShardCall call, bool isSmall, SiloCalls calls, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (isSmall && Links?.TryCall(_name, call, _confirmed.Value) is { } linked
+            && await calls.WaitAsync(linked).WaitAsync(cancellationToken) is { } outcome)
+        {
+            return outcome;
+        }
 
-    private Task<CallOutcome[]> CallAllAsync(IShardCall[] calls) =>
-        BeginCall().WaitAsync(SendAllAsync(calls));
-
-    private async Task<CallOutcome[]> SendAllAsync(IShardCall[] calls) => (await Grain.CallAllAsync(calls, _confirmed.Value)).Value;
+        // Orleans itself passes on the trace of a call that has its own message.
+        var sent = call is SubmitCall submit ? submit with { Trace = null, TraceState = null } : call;
+        return new CallOutcome(await calls.WaitAsync(Grain.CallAsync(sent, _confirmed.Value, cancellationToken)));
+    }
 
     private ValueTask<T> CallWithRetriesAsync<T>(IShardCall call, bool isSmall, CancellationToken cancellationToken) =>
         OnPool.IsCurrent ? RetryAsync<T>(call, isSmall, cancellationToken) : new(RetryOnPoolAsync<T>(call, isSmall, cancellationToken));
@@ -163,15 +147,9 @@ internal sealed partial class RemoteShard(IGrainFactory grains, ShardLocations p
         {
             try
             {
-                if (isSmall && Local?.TryCall(_name, call, _confirmed.Value) is { } local)
-                {
-                    return (await BeginCall().WaitAsync(local).WaitAsync(cancellationToken)).As<T>();
-                }
-
-                var outcome = isSmall
-                    ? await Operations.CallAsync(call, cancellationToken)
-                    : new CallOutcome(await BeginCall().WaitAsync(Grain.CallAsync(call, _confirmed.Value, cancellationToken)));
-                return outcome.As<T>();
+                return places.BeginCall(_name, out var calls) is { } refusal
+                    ? throw refusal
+                    : (await CallOnceAsync(call, isSmall, calls, cancellationToken)).As<T>();
             }
             catch (Exception e) when (IsMoving(e) && !cancellationToken.IsCancellationRequested)
             {

@@ -43,12 +43,21 @@ internal sealed record SubmitCall(
             ? commands.ToArray()
             : commands;
         var author = Authorship.Current == AuthorId.None ? null : Authorship.Current.ToString();
-        return new SubmitCall(sent, submitOptions, author, Activity.Current?.Id, Activity.Current?.TraceStateString);
+
+        // A trace that is not sampled gets no spans at the leader, so it is not worth its bytes.
+        var trace = Activity.Current is { Recorded: true } current ? current : null;
+        return new SubmitCall(sent, submitOptions, author, trace?.Id, trace?.TraceStateString);
     }
 
     public async Task<object?> ExecuteAsync(ShardEndpoint shard, ulong confirmed, CancellationToken cancellationToken)
     {
-        Authorship.Current = AuthorId.TryParse(Author, out var author) ? author : AuthorId.None;
+        var author = AuthorId.TryParse(Author, out var sent) ? sent : AuthorId.None;
+        if (author != Authorship.Current)
+        {
+            // Each assignment copies the execution context.
+            Authorship.Current = author;
+        }
+
         using var activity = ShardTracing.StartSubmission(Trace, TraceState);
         return new Submitted(await shard.SubmitAsync(Commands, SubmitOptions, cancellationToken), shard.ReadTime());
     }

@@ -11,7 +11,7 @@ namespace Synod.Grains;
 /// </summary>
 /// <remarks>
 /// <para>
-/// Small calls reach an active shard without this grain, through <see cref="LocalShards"/>. The grain passes on all others. It is
+/// Small calls reach an active shard without this grain, through <see cref="ShardLinks"/>. The grain passes on all others. It is
 /// reentrant, so that no call waits for the response to another.
 /// </para>
 /// <para>
@@ -31,7 +31,7 @@ namespace Synod.Grains;
 [Reentrant]
 internal sealed partial class ShardGrain(
     ClusterPorts ports, HostParts parts, SiloShards silo, SiloFencing fencing, ShardLocations places, ShardOptions options,
-    BackgroundTasks background, IGrainFactory grains, ILoggerFactory logs, LeaderMemory memory, LocalShards? local = null)
+    BackgroundTasks background, IGrainFactory grains, ILoggerFactory logs, LeaderMemory memory, LocalShards local, ShardLinks links)
     : Grain, IShardGrain, IShardActivation, IDisposable
 {
     private readonly ILogger<ShardGrain> _log = logs.CreateLogger<ShardGrain>();
@@ -92,23 +92,6 @@ internal sealed partial class ShardGrain(
         ? OnPool.RunAsync(() => call.ExecuteAsync(endpoint, confirmed, cancellationToken))
         : RefuseAsDeletedAsync(call);
 
-    public async Task<Immutable<CallOutcome[]>> CallAllAsync(IShardCall[] calls, ulong confirmed)
-    {
-        return new(await Task.WhenAll(Array.ConvertAll(calls, TryCallAsync)));
-
-        async Task<CallOutcome> TryCallAsync(IShardCall call)
-        {
-            try
-            {
-                return new CallOutcome(await CallAsync(call, confirmed, CancellationToken.None));
-            }
-            catch (Exception e)
-            {
-                return new CallOutcome(null, e);
-            }
-        }
-    }
-
     public void Deactivate(string why) => GrainContext.Deactivate(new DeactivationReason(DeactivationReasonCode.ApplicationRequested, why));
 
     public void Dispose()
@@ -152,7 +135,7 @@ internal sealed partial class ShardGrain(
         var endpoint = new ShardEndpoint(shard, register, AskLedgerAsync, silo, fencing, memory, options, ports.Time);
         _endpoint = endpoint;
         _inbox = new LocalInbox((call, confirmed) => call.ExecuteAsync(endpoint, confirmed, CancellationToken.None));
-        local?.Add(shard.Key.ToString(), _inbox);
+        local.Add(shard.Key.ToString(), _inbox);
         _ = ReportAsync(shard);
         if (shard.Sleep is { } sleep)
         {
@@ -170,7 +153,7 @@ internal sealed partial class ShardGrain(
     {
         if (_inbox is not null)
         {
-            local?.Remove(_shard!.Key.ToString(), _inbox);
+            local.Remove(_shard!.Key.ToString(), _inbox);
         }
 
         if (_taken is { } key)
@@ -214,7 +197,7 @@ internal sealed partial class ShardGrain(
     // first, since a deposed leader may have missed that change.
     private async Task<LedgerInfo> AskLedgerAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        var ledgerList = new RemoteShard(grains, places, ShardKey.Directory, options, _log);
+        var ledgerList = new RemoteShard(grains, places, ShardKey.Directory, options, _log) { Links = links };
         await ledgerList.RunAsync(ConfirmLeadership.Instance, cancellationToken);
         return await ledgerList.RunAsync(new FindLedger(ledger), cancellationToken) ?? throw new LedgerNotFoundException(ledger.Value);
     }
@@ -224,7 +207,7 @@ internal sealed partial class ShardGrain(
     [
         .. Enumerable.Range(0, shards).Select(number => number == shard.Key.Number
             ? (IShard)shard
-            : new RemoteShard(grains, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Local = local }),
+            : new RemoteShard(grains, places, new ShardKey(shard.Key.Ledger, number), options, _log) { Links = links }),
     ];
 
     private async Task EndAfterSleepAsync(ShardSleep sleep)

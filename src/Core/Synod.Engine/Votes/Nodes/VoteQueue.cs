@@ -1,33 +1,17 @@
-namespace Synod.Engine.Shards;
-
-/// <summary>The limits of batched calls.</summary>
-public static class CallBatcher
-{
-    /// <summary>
-    /// A call is batched only if it has at most this many commands or ids. A larger call is sent in a message of its own.
-    /// </summary>
-    public const int Few = 16;
-
-    /// <summary>
-    /// The maximum number of calls in a message. It ensures that a message never has more commands than fit into a block.
-    /// </summary>
-    public const int MaxCalls = Block.MaxEntries / Few;
-
-    /// <summary>How long the next message waits for the response to the previous one. After this time it is sent anyway.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
-}
+namespace Synod.Engine.Votes;
 
 /// <summary>
-/// Combines concurrent calls into one network message (docs/internals/orleans.md, "Call batching"). A call is sent at once if no message is
-/// in flight, and otherwise with the next message. A call never joins a message that was sent before it, so its response is never older
-/// than the call.
+/// Combines the concurrent votes for one node's acceptor into one network message. A vote is sent at once if no message is in flight, and
+/// otherwise with the next message.
 /// </summary>
-/// <param name="send">Sends a message, and returns an answer for each call. Its exception goes to all callers.</param>
-/// <param name="maxCalls">The maximum number of calls in one message.</param>
-public sealed class CallBatcher<TCall, TAnswer>(
-    Func<TCall[], Task<TAnswer[]>> send, TimeProvider time, int maxCalls = CallBatcher.MaxCalls)
+/// <param name="send">Sends a message, and returns an answer for each vote. Its exception goes to all callers.</param>
+/// <param name="maxVotes">The maximum number of votes in one message.</param>
+public sealed class VoteQueue<TVote, TAnswer>(Func<TVote[], Task<TAnswer[]>> send, TimeProvider time, int maxVotes)
 {
-    // An empty queue with a larger capacity is trimmed, so that an idle shard does not keep the memory that a burst of calls needed.
+    /// <summary>How long the next message waits for the response to the previous one. After this time it is sent anyway.</summary>
+    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    // An empty queue with a larger capacity is trimmed, so that an idle node does not keep the memory that a burst of votes needed.
     private const int MaxIdleCapacity = 128;
 
     private readonly Lock _lock = new();
@@ -37,11 +21,11 @@ public sealed class CallBatcher<TCall, TAnswer>(
     private bool _isSending;
 
     /// <summary>
-    /// Sends a call, and returns its response. A call that is cancelled before its message is sent is left out of the message.
+    /// Sends a vote, and returns its response. A vote that is cancelled before its message is sent is left out of the message.
     /// </summary>
-    public async Task<TAnswer> CallAsync(TCall call, CancellationToken cancellationToken)
+    public async Task<TAnswer> CallAsync(TVote vote, CancellationToken cancellationToken)
     {
-        var waiting = new Waiting(call, new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
+        var waiting = new Waiting(vote, new TaskCompletionSource<TAnswer>(TaskCreationOptions.RunContinuationsAsynchronously));
         using var cancelling = cancellationToken.Register(() => waiting.Answer.TrySetCanceled(cancellationToken));
         bool isFirst;
         lock (_lock)
@@ -93,7 +77,7 @@ public sealed class CallBatcher<TCall, TAnswer>(
     {
         try
         {
-            await SendAsync(message).WaitAsync(CallBatcher.Patience, time);
+            await SendAsync(message).WaitAsync(Patience, time);
         }
         catch (TimeoutException)
         {
@@ -118,8 +102,8 @@ public sealed class CallBatcher<TCall, TAnswer>(
     {
         lock (_lock)
         {
-            var message = new List<Waiting>(Math.Min(_waiting.Count, maxCalls));
-            while (message.Count < maxCalls && _waiting.TryDequeue(out var next))
+            var message = new List<Waiting>(Math.Min(_waiting.Count, maxVotes));
+            while (message.Count < maxVotes && _waiting.TryDequeue(out var next))
             {
                 if (!next.Answer.Task.IsCanceled)
                 {
@@ -141,7 +125,7 @@ public sealed class CallBatcher<TCall, TAnswer>(
     {
         try
         {
-            var answers = await send([.. message.Select(waiting => waiting.Call)]);
+            var answers = await send([.. message.Select(waiting => waiting.Vote)]);
             for (var i = 0; i < message.Count; i++)
             {
                 message[i].Answer.TrySetResult(answers[i]);
@@ -153,5 +137,5 @@ public sealed class CallBatcher<TCall, TAnswer>(
         }
     }
 
-    private readonly record struct Waiting(TCall Call, TaskCompletionSource<TAnswer> Answer);
+    private readonly record struct Waiting(TVote Vote, TaskCompletionSource<TAnswer> Answer);
 }

@@ -3,17 +3,17 @@ using System.Threading.Channels;
 namespace Synod.Engine.Tests;
 
 /// <summary>
-/// Calls that share messages (docs/internals/orleans.md, "Call batching"). Each call is answered with its letter in upper case.
+/// Votes that share messages. Each call is answered with its letter in upper case.
 /// </summary>
-public class CallBatcherTests
+public class VoteQueueTests
 {
     private static readonly AsyncLocal<string> Caller = new();
 
     private readonly ManualTime _time = new();
     private readonly Channel<Message> _sent = Channel.CreateUnbounded<Message>();
-    private readonly CallBatcher<char, char> _gathering;
+    private readonly VoteQueue<char, char> _gathering;
 
-    public CallBatcherTests() => _gathering = new CallBatcher<char, char>(SendAsync, _time, maxCalls: 3);
+    public VoteQueueTests() => _gathering = new VoteQueue<char, char>(SendAsync, _time, maxVotes: 3);
 
     [Fact]
     public async Task Calls_that_wait_share_the_next_messages_and_each_gets_its_own_answer()
@@ -82,7 +82,7 @@ public class CallBatcherTests
         var slow = await NextAsync();
         var later = CallAsync("b");
 
-        await _time.AdvanceAsync(CallBatcher.Patience);
+        await _time.AdvanceAsync(VoteQueue<char, char>.Patience);
 
         Assert.Equal("b", (await NextAsync()).Answer());
         Assert.Equal("B", await later);
