@@ -23,7 +23,7 @@ public static class BugCatalog
         .. CrossShardBugs.All,
         .. StepBugs.All,
         .. RegisterBugs.All,
-        .. CallBatcherBugs.All,
+        .. LinkBugs.All,
         .. GatheringBugs.All,
         .. SumBugs.All,
         .. BookkeepingBugs.All,

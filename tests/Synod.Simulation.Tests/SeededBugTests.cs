@@ -24,6 +24,7 @@ public class SeededBugTests
     [InlineData("sleep-round-throws-once")]
     [InlineData("cut-off-silo-keeps-its-timers")]
     [InlineData("new-leader-skips-the-repair")]
+    [InlineData("repeated-frame-executed")]
     public void A_mistake_is_caught(string name) => Assert.NotNull(BuggyCampaign.Run(BugCatalog.Find(name)).CaughtBy);
 
     [Fact]

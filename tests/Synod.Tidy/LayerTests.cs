@@ -64,8 +64,6 @@ public class LayerTests
             "heartbeats and the status share the one grain of a silo",
         ["Notes/VerifierKey -> Consortium/MemberList"] = "a consortium's key is the list of its members' keys",
         ["Notes/VerifierKey -> Consortium/MembersSignature"] = "the signature of that key consists of the members' signatures",
-        ["Grains/Shards/ShardGrain -> Grains/Silos/SiloFencing"] =
-            "a shard takes no command before its silo knows that it is not fenced",
         ["Options/GatewayOptions -> Input/BodyRegion"] = "the limit of all bodies together must leave room for one region of memory",
         ["Shards/LoadedShard -> Consortium/MemberRole"] = "a shard constructs its role",
     };

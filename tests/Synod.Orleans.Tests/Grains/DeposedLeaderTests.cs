@@ -51,6 +51,24 @@ public class DeposedLeaderTests
         Assert.NotNull(await shard.RunAsync(new FindShardTransaction(TransactionId.Parse("t"), ReadConsistency.Local), default));
     }
 
+    [Theory]
+    [OnEachStore(IsSlow = true)]
+    public async Task A_frame_carries_the_confirmed_height_too(StoreKind store)
+    {
+        await using var disks = await ClusterStore.OpenAsync(store);
+        await using var deposed = await LedgerCluster.StartAsync(
+            disks, silos: 1, configure: silo => silo.Configure<LinkOptions>(links => links.LinksToItself = true));
+        await deposed.OpenBankAsync();
+        await using var newer = await LedgerCluster.StartAsync(disks, silos: 1);
+        var paid = await newer.Ledger.SubmitAsync([LedgerCluster.Pay("t", "world", "a", 1)], default);
+        var height = Assert.IsType<CommandResult.Done>(paid[0]).Place.Height;
+        var read = new OperationCall<TransactionView?>(new FindShardTransaction(TransactionId.Parse("t"), ReadConsistency.Local));
+
+        var outcome = await ShardGrainCalls.OverLinkAsync(deposed.Silos[0], $"{LedgerCluster.Bank}/0", read, height);
+
+        Assert.NotNull(Assert.NotNull(outcome).As<OperationResult<TransactionView?>>().Value);
+    }
+
     /// <summary>Passes every call to the cluster that the test names.</summary>
     public class Switch : DispatchProxy
     {

@@ -185,7 +185,8 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     public async Task A_call_on_a_connection_that_closes_is_sent_again()
     {
         var lost = new TaskCompletionSource();
-        _links.Lose((method, _, _) => method == nameof(IShardGrain.CallAllAsync) && lost.TrySetResult());
+        _links.Lose((method, from, to) => method is nameof(ILinkGrain.PostAsync) or nameof(ILinkGrain.DeliverAsync)
+            && from.Equals(_third.SiloAddress) && to.Equals(_leader.SiloAddress) && lost.TrySetResult());
         var paying = PayAsync(_third, "t-1");
         await lost.Task;
 

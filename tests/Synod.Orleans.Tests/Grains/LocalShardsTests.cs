@@ -23,7 +23,7 @@ public class LocalShardsTests
         Assert.False(closing.IsCompleted);
         answer.SetResult("done");
         await closing;
-        Assert.Equal("done", (await running).Answer);
+        Assert.Equal("done", (await running)?.Answer);
     }
 
     [Theory]
@@ -36,7 +36,9 @@ public class LocalShardsTests
         await using var cluster = await StartAsync(disks, silos: 1, losesNoSilo: true, configure: silo => silo.AddIncomingGrainCallFilter(
             call =>
             {
-                Interlocked.Add(ref messages, call.MethodName == nameof(IShardGrain.CallAllAsync) ? 1 : 0);
+                var isSubmission = call.Grain is IShardGrain && call.Request.GetArgumentCount() > 0
+                    && call.Request.GetArgument(0) is SubmitCall;
+                Interlocked.Add(ref messages, isSubmission || call.Grain is ILinkGrain ? 1 : 0);
                 return call.Invoke();
             }));
         await cluster.OpenBankAsync();

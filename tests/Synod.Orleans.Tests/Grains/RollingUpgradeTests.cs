@@ -95,15 +95,14 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         var tipped = Bank.Pay("tipped");
         tipped = tipped with { Transfers = [tipped.Transfers[0] with { Amount = new Amount(105) }] };
 
-        var outcomes = (await GrainsOf(next[0]).GetGrain<IShardGrain>(key.ToString()).CallAllAsync(
-        [
+        var outcomes = await ShardGrainCalls.AllOverLinkAsync(
+            next[0], key.ToString(),
             SubmitCall.OfCaller([Bank.Pay("before")], default),
             new OperationCall<string>(new ReadShardName()),
             new OperationCall<string>(new NextEcho(Times: 2, "a")),
             SubmitCall.OfCaller([tipped], default),
             new OperationCall<string>(new NextEcho(Text: "a")),
-            SubmitCall.OfCaller([Bank.Pay("after")], default),
-        ], 0)).Value;
+            SubmitCall.OfCaller([Bank.Pay("after")], default));
 
         Assert.All(outcomes[1..4], outcome => Assert.IsType<UnreadableCall>(outcome.Answer));
         Assert.Equal("a", outcomes[4].As<OperationResult<string>>().Value);
@@ -123,7 +122,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     // The caller gets "unavailable" and never "outcome unknown", whether its commands share a message or have their own.
     private static async Task AssertRefusedWithoutEffectAsync(RemoteShard shard, SubmitTransaction unknown)
     {
-        Command[] many = [.. Enumerable.Range(0, CallBatcher.Few).Select(number => Bank.Pay($"beside-{number}")), unknown];
+        Command[] many = [.. Enumerable.Range(0, LinkLimits.MaxItems).Select(number => Bank.Pay($"beside-{number}")), unknown];
         var few = await shard.SubmitAsync([unknown], default, default);
         var results = few.Concat(await shard.SubmitAsync(many, default, default));
         var operation = await Record.ExceptionAsync(() => shard.RunAsync(new ReadShardName(), default).AsTask());
@@ -139,7 +138,10 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
 
     private static RemoteShard ShardSeenFrom(InProcessSiloHandle silo, ShardKey shard) => new(
         GrainsOf(silo), silo.ServiceProvider.GetRequiredService<ShardLocations>(), shard,
-        silo.ServiceProvider.GetRequiredService<ShardOptions>(), NullLogger.Instance);
+        silo.ServiceProvider.GetRequiredService<ShardOptions>(), NullLogger.Instance)
+    {
+        Links = silo.ServiceProvider.GetRequiredService<ShardLinks>(),
+    };
 
     private static ILedgerService LedgersOf(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
 

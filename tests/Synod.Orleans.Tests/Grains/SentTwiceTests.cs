@@ -1,4 +1,6 @@
-using Microsoft.Extensions.DependencyInjection.Extensions;
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Grains.Tests.LedgerCluster;
@@ -15,13 +17,21 @@ public class SentTwiceTests
     public async Task The_refusal_of_a_second_copy_is_unknown_and_that_of_a_repeat_is_final(StoreKind store, int shards)
     {
         await using var disks = await ClusterStore.OpenAsync(store);
-        var payment = Pay("t", "b", "world", 5);
-        var network = new DelayingFilter(payment.Id);
+        var payment = Pay("sent-twice", "b", "world", 5);
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var network = new DelayingFilter(payment.Id, lost.SetResult);
         await using var cluster = await StartAsync(
-            disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network).Services.RemoveAll<LocalShards>());
+            disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network).Configure<LinkOptions>(o => o.LinksToItself = true));
         await cluster.OpenBankAsync(shards);
 
-        var first = Assert.Single(await cluster.Ledger.SubmitAsync([payment], default));
+        var paying = cluster.Ledger.SubmitAsync([payment], default);
+        await lost.Task;
+        foreach (var silo in cluster.Silos)
+        {
+            silo.ServiceProvider.GetRequiredService<ShardLocations>().AbandonCalls(_ => true);
+        }
+
+        var first = Assert.Single(await paying);
         Assert.IsType<OutcomeUnknownException>(Assert.IsType<CommandResult.Failed>(first).Why);
 
         var repeat = Assert.Single(await cluster.Ledger.SubmitAsync([payment], default));
@@ -34,8 +44,8 @@ public class SentTwiceTests
         Assert.Null(await cluster.Ledger.FindTransactionAsync(payment.Id, ReadConsistency.Strong, default));
     }
 
-    /// <summary>Keeps the first message that takes a transaction to its shard, and tells the sender that it timed out.</summary>
-    private sealed class DelayingFilter(TransactionId id) : IOutgoingGrainCallFilter
+    /// <summary>Keeps the first message that takes a transaction to its shard.</summary>
+    private sealed class DelayingFilter(TransactionId id, Action onLost) : IOutgoingGrainCallFilter
     {
         private Func<IGrainFactory, Task>? _deliver;
 
@@ -43,17 +53,19 @@ public class SentTwiceTests
 
         public Task Invoke(IOutgoingGrainCallContext context)
         {
-            if (_deliver is not null || context.InterfaceMethod != typeof(IShardGrain).GetMethod(nameof(IShardGrain.CallAllAsync))
-                || context.Request.GetArgument(0) as IShardCall[] is not [SubmitCall { Commands: [SubmitTransaction submit] }]
-                || submit.Id != id)
+            if (_deliver is not null || !ShardGrainCalls.FramesIn(context).Any(HasPayment))
             {
                 return context.Invoke();
             }
 
-            var (method, shard) = (context.InterfaceMethod, context.TargetId.Key.ToString()!);
-            var arguments = Enumerable.Range(0, context.Request.GetArgumentCount()).Select(context.Request.GetArgument).ToArray();
-            _deliver = grains => (Task)method.Invoke(grains.GetGrain<IShardGrain>(shard), arguments)!;
-            throw new TimeoutException();
+            var (link, message) = (context.TargetId.Key.ToString()!, (byte[])context.Request.GetArgument(0)!);
+            _deliver = grains => grains.GetGrain<ILinkGrain>(link).DeliverAsync(message);
+            onLost();
+            return Task.CompletedTask;
         }
+
+        // The look-ups of the id have it too, but not the call's alias.
+        private bool HasPayment(LinkFrame frame) => Encoding.Latin1.GetString(frame.Body.Span) is var text
+            && text.Contains(id.Value, StringComparison.Ordinal) && text.Contains("synod.SubmitCall", StringComparison.Ordinal);
     }
 }

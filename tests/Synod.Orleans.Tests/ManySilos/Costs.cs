@@ -56,6 +56,14 @@ internal sealed partial class Costs
         {
             _heartbeats.AddOrUpdate(((Heartbeat)call.Request.GetArgument(0)!).Clock, 1, (_, before) => before + 1);
         }
+        else if (call.InterfaceMethod.DeclaringType == typeof(ILinkGrain))
+        {
+            // The frames count, since the number of messages that they share depends on the machine's speed.
+            foreach (var frame in ShardGrainCalls.FramesIn(call))
+            {
+                Add($"call over a link{(frame.Shard == Directory ? " directory" : "")}", 1);
+            }
+        }
         else if (call.InterfaceMethod.DeclaringType is { Namespace: "Synod.Grains" } type && type != typeof(ILedgerGrain))
         {
             Add($"call {type.Name}.{ShardGrainCalls.NameOf(call)}{(call.TargetId.Key.ToString() == Directory ? " directory" : "")}", 1);

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Orleans.Configuration;
@@ -37,7 +36,7 @@ internal sealed class CountedCluster : IAsyncDisposable
             configure?.Invoke(silo);
 
             // The counts must not depend on the share of calls that stay on their silo.
-            silo.Services.RemoveAll<LocalShards>();
+            silo.Configure<LinkOptions>(links => links.LinksToItself = true);
             silo.AddIncomingGrainCallFilter(call =>
             {
                 Costs.AddCall(call);

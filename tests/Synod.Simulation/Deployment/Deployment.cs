@@ -291,13 +291,14 @@ public sealed class Deployment : IDisposable
         var others = _servers.Where(server => server.Name != process.Name).ToArray();
         var stores = _disks.Select(disk => NewStore(process, disk)).ToArray();
         var groups = new Dictionary<ShardKey, BlockGroups>();
+        var link = new Lazy<SimLink>(() => new SimLink(_world, process, Topology.Options, () => Faults));
         var silo = new SimSilo(
             ports,
             new DecoratedAcceptors(ports.Acceptors, OpenTelling),
             new DecoratedAcceptors(
                 ports.Acceptors, (n, key) => new CheckedAcceptor(n - 1, key, new VoteReader(key, stores[n - 1]), _slots, _world)),
             Heap.Bind(Topology.Options), new SimLogs(_world, process),
-            shard => DistantShard.Of(shard, _world, process, this),
+            shard => DistantShard.Of(shard, link.Value, _world, process, this),
             new DistantRegister(_world, Network, process, FindLeaderOfShardZero));
         var follows = TimeSpan.FromSeconds(5 * _random.Fraction());
         process.Run(async () =>

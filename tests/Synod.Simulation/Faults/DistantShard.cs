@@ -7,12 +7,13 @@ using Synod.Runtime;
 namespace Synod.Simulation;
 
 /// <summary>
-/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and a <see cref="CallBatcher"/>, and a message
-/// may be given up as lost or unknown although it has arrived or arrives later. Looks at ids are gathered too. They and the first step of
-/// sums may be delayed. Other operations go straight to the shard.
+/// A shard as the front of a silo sees it. Commands go through a <see cref="CommandSender"/> and the silo's <see cref="SimLink"/>, and a
+/// call may be given up as lost or unknown although it has arrived or arrives later. Looks at ids take the link too. They and the first
+/// step of sums may be delayed. Other operations go straight to the shard.
 /// </summary>
 internal sealed class DistantShard(
-    Shard shard, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults, ISet<EntryPlace> sentTwice) : IShard
+    Shard shard, SimLink link, World world, SimProcess process, ShardOptions options, Func<FaultMix> faults, ISet<EntryPlace> sentTwice)
+    : IShard
 {
     // The seconds by which the lender of a time is ahead of the shard. Most shards of a process agree.
     private static readonly double[] Leads = [0, 3_600, 0, 0.09, 0, 30, 0, -0.5, 0, 5, 0, -30];
@@ -35,16 +36,11 @@ internal sealed class DistantShard(
 
     public ShardKey Key => shard.Key;
 
-    private CallBatcher<FindKnownIds, IReadOnlyList<TransactionId>> Looks => field ??= new(LookAsync, process.Time);
-
-    private CallBatcher<(IReadOnlyList<Command> Commands, SubmitOptions Options, AuthorId Author), IReadOnlyList<CommandResult>> Copies =>
-        field ??= new(SendMessageAsync, process.Time);
-
     private CommandSender Sender => field ??= new CommandSender(shard, SendAsync, options, process.Time);
 
     /// <summary>A shard of this process, behind such a link.</summary>
-    public static IShard Of(Shard shard, World world, SimProcess process, Deployment deployment) =>
-        new DistantShard(shard, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
+    public static IShard Of(Shard shard, SimLink link, World world, SimProcess process, Deployment deployment) =>
+        new DistantShard(shard, link, world, process, deployment.Topology.Options, () => deployment.Faults, deployment.SentTwice);
 
     public async ValueTask<IReadOnlyList<CommandResult>> SubmitAsync(
         IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
@@ -65,7 +61,7 @@ internal sealed class DistantShard(
     public ValueTask<T> RunAsync<T>(ShardOperation<T> operation, CancellationToken cancellationToken) => operation switch
     {
         MeasureShard => MeasureAsync(operation, cancellationToken),
-        FindKnownIds look => new((Task<T>)(Task)Looks.CallAsync(look, cancellationToken)),
+        FindKnownIds => new(LookAsync(operation).WaitAsync(cancellationToken)),
         _ => shard.RunAsync(operation, cancellationToken),
     };
 
@@ -95,9 +91,25 @@ internal sealed class DistantShard(
         return told is CommandResult.Done && lost is CommandResult.Done { IsRepeat: false } ? lost : told;
     }
 
-    private async Task<IReadOnlyList<TransactionId>[]> LookAsync(FindKnownIds[] looks)
+    // Like a silo, it sends a lost operation again.
+    private async Task<T> LookAsync<T>(ShardOperation<T> look)
     {
-        var known = await Task.WhenAll(looks.Select(look => shard.RunAsync(look, default).AsTask()));
+        while (true)
+        {
+            try
+            {
+                return await link.CallAsync(shard.Key, () => LookSlowlyAsync(look));
+            }
+            catch (TimeoutException)
+            {
+                world.Log($"{process} repeats a look at {shard.Key}");
+            }
+        }
+    }
+
+    private async Task<T> LookSlowlyAsync<T>(ShardOperation<T> look)
+    {
+        var known = await shard.RunAsync(look, default);
         if (_random.Chance(faults().LongDelay))
         {
             await process.PassAsync(TimeSpan.FromSeconds(0.1 * _random.Fraction()));
@@ -109,38 +121,54 @@ internal sealed class DistantShard(
     private async Task<IReadOnlyList<CommandResult>?> SendAsync(
         IReadOnlyList<Command> commands, SubmitOptions submitOptions, CancellationToken cancellationToken)
     {
-        try
-        {
-            return await Copies.CallAsync((commands, submitOptions, Authorship.Current), cancellationToken);
-        }
-        catch (TimeoutException)
-        {
-            return null;
-        }
-    }
-
-    private async Task<IReadOnlyList<CommandResult>[]> SendMessageAsync(
-        (IReadOnlyList<Command> Commands, SubmitOptions Options, AuthorId Author)[] copies)
-    {
+        cancellationToken.ThrowIfCancellationRequested();
+        var author = Authorship.Current;
+        var sent = world.Now;
         if (!_random.Chance(_hasLost ? 2 * faults().StrayCopies : faults().StrayCopies))
         {
             _hasLost = false;
-            return await Task.WhenAll(copies.Select(copy => ExecuteAsync(copy.Commands, copy.Options, copy.Author)));
+            return await SendOverLinkAsync(commands, submitOptions, author).WaitAsync(cancellationToken);
         }
 
-        Exception why = new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting.");
         if (_hasLost)
         {
             _hasLost = false;
-            return Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
+            return AllFailed(commands, new UnavailableException(UnavailableReason.Overloaded, "Too many commands are waiting."));
         }
 
         var delay = _random.Chance(0.2) ? TimeSpan.Zero : 1.5 * options.CommandLifetime * _random.Fraction();
-        world.Log($"{process} gives up {copies.Length} copies for {shard.Key}, which arrive after {delay.TotalSeconds:0.000} s");
+        world.Log($"{process} gives up a copy for {shard.Key}, which arrives after {delay.TotalSeconds:0.000} s");
         var isLost = _hasLost = _random.Chance(0.7);
-        Array.ForEach(copies, copy => process.Run(() => ArriveLateAsync(copy.Commands, copy.Options, copy.Author, delay, isLost)));
-        why = new OutcomeUnknownException("The acceptors did not decide in time.");
-        return isLost ? throw new TimeoutException() : Array.ConvertAll(copies, copy => AllFailed(copy.Commands, why));
+        process.Run(async () =>
+        {
+            await process.PassAsync(delay);
+            await ArriveLateAsync(commands, submitOptions, author, sent, isLost);
+        });
+        return isLost ? null : AllFailed(commands, new OutcomeUnknownException("The acceptors did not decide in time."));
+    }
+
+    private async Task<IReadOnlyList<CommandResult>?> SendOverLinkAsync(
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, AuthorId author)
+    {
+        var sent = world.Now;
+        var isLost = false;
+        Task<IReadOnlyList<CommandResult>>? running = null;
+        try
+        {
+            return await link.CallAsync(shard.Key, () => isLost
+                ? ArriveLateAsync(commands, submitOptions, author, sent, isLost)
+                : running = ExecuteAsync(commands, submitOptions, author));
+        }
+        catch (TimeoutException)
+        {
+            isLost = true;
+            if (running is not null)
+            {
+                _arrived.Add((commands, running));
+            }
+
+            return null;
+        }
     }
 
     private async Task<IReadOnlyList<CommandResult>> ExecuteAsync(
@@ -150,12 +178,9 @@ internal sealed class DistantShard(
         return await shard.SubmitAsync(commands, submitOptions, CancellationToken.None);
     }
 
-    private async Task ArriveLateAsync(
-        IReadOnlyList<Command> commands, SubmitOptions submitOptions, AuthorId author, TimeSpan delay, bool isLost)
+    private async Task<IReadOnlyList<CommandResult>> ArriveLateAsync(
+        IReadOnlyList<Command> commands, SubmitOptions submitOptions, AuthorId author, TimeSpan sent, bool isLost)
     {
-        var sent = world.Now;
-        await process.PassAsync(delay);
-
         // Only a lost copy binds the sender. The margin allows for timers, which round down. A borrowed time needs none.
         var over = submitOptions.BorrowedTime is null ? sent + (0.99 * options.CommandLifetime) : TimeSpan.MaxValue;
         var toldEarly = isLost && _answers.TryGetValue(commands, out var answer)
@@ -163,6 +188,7 @@ internal sealed class DistantShard(
         var results = ExecuteAsync(commands, submitOptions, author);
         _arrived.Add((commands, results));
         CheckLateCopy(await results, submitOptions, toldEarly);
+        return await results;
     }
 
     /// <param name="results">The copy's results.</param>

@@ -1,5 +1,3 @@
-using Orleans.Concurrency;
-
 namespace Synod.Grains;
 
 /// <summary>The grain interface of a shard, which offers <see cref="IShard"/> to all silos. The key is "ledger/shard".</summary>

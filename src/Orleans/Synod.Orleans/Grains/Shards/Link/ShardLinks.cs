@@ -49,6 +49,13 @@ internal sealed class ShardLinks(
 
     public ShardLink LinkTo(SiloAddress silo) => _links.TryGetValue(silo, out var link) ? link : AddLink(silo);
 
+    /// <summary>Sends no further call as a frame, and waits briefly for the responses to the earlier ones.</summary>
+    public Task CloseAsync()
+    {
+        _isClosed = true;
+        return Task.WhenAll(_links.Values.Select(link => link.CloseAsync(Patience)));
+    }
+
     private ShardLink AddLink(SiloAddress silo)
     {
         // A new silo usually replaces another, so this is often enough to forget the silos that are gone.
@@ -63,12 +70,6 @@ internal sealed class ShardLinks(
 
     private async Task<CallOutcome?> ReadAsync(Task<ReadOnlyMemory<byte>?> response) =>
         await response is { } body ? codec.DecodeOutcome(body) : null;
-
-    private Task CloseAsync()
-    {
-        _isClosed = true;
-        return Task.WhenAll(_links.Values.Select(link => link.CloseAsync(Patience)));
-    }
 
     private sealed class Host(ILinkGrain peer, LocalShards local, LinkCodec codec) : ILinkHost
     {

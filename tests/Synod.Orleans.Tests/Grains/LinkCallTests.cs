@@ -7,9 +7,9 @@ using static Synod.Grains.Tests.LedgerCluster;
 
 namespace Synod.Grains.Tests;
 
-/// <summary>One message with the calls of several callers, as it arrives at a shard.</summary>
+/// <summary>The calls of several callers, which share a link to their shard.</summary>
 [Collection(nameof(SharedClusters))]
-public class GatheredCallTests(SharedClusters clusters)
+public class LinkCallTests(SharedClusters clusters)
 {
     [Theory]
     [OnEachStore]
@@ -38,15 +38,15 @@ public class GatheredCallTests(SharedClusters clusters)
         var cluster = await clusters.OpenBankAsync(store);
 
         var outcomes = await SendAsync(
-            cluster, [Submit(Pay("before", "world", "a", 1)), Submit(Pay("bad", "a", "a", 1)), Submit(Pay("after", "a", "b", 1))]);
+            cluster, [Submit(Pay("before", "world", "a", 1)), Submit(Pay("bad", "a", "a", 1)), Submit(Pay("after", "world", "b", 1))]);
 
         Assert.IsType<ArgumentException>(outcomes[1].Failure);
-        Assert.Equal(Done(outcomes[0]).Place.Index + 1, Done(outcomes[2]).Place.Index);
+        Assert.All([outcomes[0], outcomes[2]], outcome => Assert.False(Done(outcome).IsRepeat));
     }
 
     [Theory]
     [OnEachStore]
-    public async Task Each_call_goes_on_in_the_trace_of_its_caller(StoreKind store)
+    public async Task Each_call_goes_on_in_the_trace_of_its_caller_if_that_is_sampled(StoreKind store)
     {
         var (cluster, traces) = (await clusters.OpenBankAsync(store), new ConcurrentBag<ActivityTraceId>());
         using var listener = new ActivityListener
@@ -57,21 +57,22 @@ public class GatheredCallTests(SharedClusters clusters)
         };
         ActivitySource.AddActivityListener(listener);
         var (calls, callers) = (new List<IShardCall>(), new List<ActivityTraceId>());
-        foreach (var id in new[] { "one", "other" })
+        foreach (var id in new[] { "one", "other", "unsampled" })
         {
             using var caller = new Activity(id).Start();
+            caller.ActivityTraceFlags = id == "unsampled" ? ActivityTraceFlags.None : ActivityTraceFlags.Recorded;
             calls.Add(Submit(Pay(id, "world", "a", 1)));
             callers.Add(caller.TraceId);
         }
 
         await SendAsync(cluster, [.. calls]);
 
-        Assert.All(callers, trace => Assert.Contains(trace, traces));
+        Assert.Equal([true, true, false], callers.Select(traces.Contains));
     }
 
     [Theory]
     [OnEachStore]
-    public async Task A_rider_does_not_hold_up_its_message_and_precedes_the_next_command(StoreKind store)
+    public async Task A_rider_is_answered_at_once_and_precedes_the_next_command(StoreKind store)
     {
         var cluster = await clusters.OpenBankAsync(store);
         var payment = Pay("rider", "world", "a", 1);
@@ -113,6 +114,6 @@ public class GatheredCallTests(SharedClusters clusters)
 
     private static IReadOnlyList<CommandResult> ResultsOf(CallOutcome outcome) => outcome.As<Submitted>().Results;
 
-    private static async Task<CallOutcome[]> SendAsync(LedgerCluster cluster, IShardCall[] calls) =>
-        (await cluster.Client.GetGrain<IShardGrain>($"{cluster.Name}/0").CallAllAsync(calls, 0)).Value;
+    private static Task<CallOutcome[]> SendAsync(LedgerCluster cluster, IShardCall[] calls) =>
+        ShardGrainCalls.AllOverLinkAsync(cluster.Silos.First(silo => silo != cluster.LeaderOfBank()), $"{cluster.Name}/0", calls);
 }
