@@ -84,9 +84,10 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
         {
             Links = services.GetRequiredService<ShardLinks>(),
         };
-        var callers = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+        var ofCaller = new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler;
 
-        var direct = await callers.StartNew(() => shard.RunAsync(new IsOnPool(), default).AsTask()).Unwrap();
+        var direct = await Task.Factory.StartNew(
+            () => shard.RunAsync(new IsOnPool(), default).AsTask(), default, TaskCreationOptions.None, ofCaller).Unwrap();
 
         Assert.True(direct);
         Assert.DoesNotContain(_throughGrain, call => call is IOperationCall { Operation: IsOnPool });

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Synod.Engine.Shards;
 
-/// <summary>The kind of a <see cref="LinkFrame"/>. The numbers are part of the protocol between silos.</summary>
+/// <summary>The kind of a <see cref="LinkFrame"/>. A silo ignores a kind unknown to it, so a new one needs a new protocol.</summary>
 internal enum LinkFrameKind : byte
 {
     /// <summary>A call to a shard of the receiver.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Synod.Engine.Shards;
 
-/// <summary>The frames that a <see cref="ShardLink"/> sends together. Its bytes are its number (8, big-endian), and then the frames.</summary>
+/// <summary>The frames that a <see cref="ShardLink"/> sends together. In bytes, they follow a big-endian 64-bit number.</summary>
 /// <param name="Number">One more than the number of the link's previous message.</param>
 internal readonly record struct LinkMessage(long Number, IReadOnlyList<LinkFrame> Frames)
 {

@@ -11,7 +11,7 @@ internal static class OnPool
     /// <summary>True if an <c>await</c> on this thread resumes on the thread pool.</summary>
     public static bool IsCurrent => TaskScheduler.Current == TaskScheduler.Default && SynchronizationContext.Current is null;
 
-    /// <summary>Runs work in the caller's execution context. Unlike <c>Task.Run</c>, it queues the work in the order of the calls.</summary>
+    /// <summary>Runs work in the caller's execution context. Unlike <c>Task.Run</c>, it queues work first in, first out.</summary>
     public static Task<T> RunAsync<T>(Func<Task<T>> work) => Queue(work).Unwrap();
 
     /// <summary>Runs work that serves many callers, and so must not inherit this caller's author, trace or request context.</summary>

@@ -96,6 +96,6 @@ internal sealed class ShardLinks(
 /// <summary>The options of <see cref="ShardLinks"/>.</summary>
 internal sealed class LinkOptions
 {
-    /// <summary>True to send even the calls to this silo's own shards as frames, so that a warm-up on one silo compiles that code.</summary>
+    /// <summary>True to send even the calls to this silo's own shards as frames, so that a warm-up compiles that code.</summary>
     public bool LinksToItself { get; set; }
 }
