@@ -65,6 +65,7 @@ internal sealed class GuardedSilo : IGatewayAdditions, IAsyncDisposable
             nameof(IShardGrain) or nameof(IStandbyGrain) => grains.GetGrain(contract, "bank/0"),
             nameof(ISlotGrain) => grains.GetGrain<ISlotGrain>("bank/0/1/99"),
             nameof(ISiloGrain) => grains.GetGrain<ISiloGrain>(silo.ToParsableString()),
+            nameof(ILinkGrain) => grains.GetGrain<ILinkGrain>(LinkKey.Of(silo, silo)),
             nameof(ISubscriptionGrain) => grains.GetGrain<ISubscriptionGrain>("bank:IWatcher"),
             nameof(IEventSender) => grains.GetGrain<ISubscriptionGrain>("bank:IWatcher").AsReference<IEventSender>(),
             nameof(IPrefixSubscriptionGrain) => grains.GetGrain<IPrefixSubscriptionGrain>("bank*:IClerk"),

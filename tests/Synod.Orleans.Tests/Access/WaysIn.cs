@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Synod.Client;
+using Orleans.Concurrency;
 using Synod.Grains;
 using Synod.Grains.Tests;
 using Synod.Runtime;
@@ -40,9 +41,10 @@ internal static partial class WaysIn
 
     /// <param name="contract">A grain interface.</param>
     /// <param name="grain">A client app's reference to a grain that has it.</param>
+    /// <remarks>A one-way method returns no refusal, so it needs a test of its own, as in <see cref="LinkAccessTests"/>.</remarks>
     public static IEnumerable<WayIn> OfGrain(Type contract, IAddressable grain) =>
         from method in contract.GetMethods()
-        where !method.IsStatic
+        where !method.IsStatic && !method.IsDefined(typeof(OneWayAttribute))
         select new WayIn($"{contract.Name}.{NameOf(method)}", secret => AdmitsAsync(grain, method, secret));
 
     // Overloads have aliases of their own.
