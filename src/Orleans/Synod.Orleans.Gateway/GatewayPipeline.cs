@@ -60,6 +60,9 @@ internal sealed class GatewayPipeline : IStartupFilter
         var author = GrainCaller.Current?.Author ?? AuthorId.None;
         http.Features.Set(author == AuthorId.None ? sender : sender with { OnBehalfOf = author });
         var body = await request.RunAsync(_app.Run);
-        return new ApiReply(http.Response.StatusCode, http.Response.Headers.RetryAfter, http.Response.Headers.Link, body);
+        return new ApiReply(http.Response.StatusCode, http.Response.Headers.RetryAfter, http.Response.Headers.Link, body)
+        {
+            Model = http.Features.Get<IModelAnswer>()?.Model,
+        };
     }
 }

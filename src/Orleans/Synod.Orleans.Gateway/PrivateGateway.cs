@@ -95,7 +95,7 @@ internal sealed class PrivateGateway : IDisposable
 
     private static SynodClient CreateClient(IServiceProvider services, SynodClientOptions? options, AwaitDeclarations declarations)
     {
-        var sender = new BufferedRequest(IsTrusted: options?.ApiKey is null);
+        var sender = new BufferedRequest(IsTrusted: options?.ApiKey is null) { TakesModel = true };
         GatewayPipeline? gateway = null;
         return new SynodClient(new ApiCallTransport(SendAsync), ApiCallTransport.Address, options, declarations: null)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Client;
@@ -30,9 +31,13 @@ public sealed class SiloFastPathTests : IDisposable
             // This creates no chart. Only the declared one opens the accounts of the payment.
             var ledger = LedgerName.Parse($"bank-{number}");
             await silo.Ledgers.RunAsync(new Engine.Hosts.CreateAndOpenLedger(new CreateLedger(ledger, 1)), default);
+            var payment = Bank.Pay("t-1") with { Metadata = Metadata.Of(("order", "7")) };
+            var paid = await client.SubmitAsync(ledger, payment);
+            var retry = await clients[1 - number].SubmitAsync(ledger, payment);
 
-            Assert.True((await client.SubmitAsync(ledger, Bank.Pay("t-1"))).IsNew);
-            Assert.False((await client.SubmitAsync(ledger, Bank.Pay("t-1"))).IsNew);
+            // The silo's client gets an object, and the client app JSON.
+            Assert.Equal((true, false), (paid.IsNew, retry.IsNew));
+            Assert.Equal(JsonOf(paid.Value), JsonOf(retry.Value));
         }
 
         Assert.Equal(0, _routed.Count);
@@ -79,6 +84,8 @@ public sealed class SiloFastPathTests : IDisposable
 
         Assert.Equal([("submit-transactions", TaskScheduler.Default)], spans);
     }
+
+    private static string JsonOf(TransactionDetails payment) => JsonSerializer.Serialize(payment, SynodJson.Default.TransactionDetails);
 
     private static ISynodClient ClientOf(TheirSilo silo) => silo.Services.GetRequiredService<ISynodClient>();
 

@@ -51,7 +51,7 @@ internal sealed record ApiAnswer(int Status, byte[] Body, TimeSpan? RetryAfter)
 {
     private const int UriTooLong = 414;
 
-    /// <summary>The body as an object, from an embedded ledger; null if the body is in bytes.</summary>
+    /// <summary>The body as an object, from a ledger in this process; null if the body is in bytes.</summary>
     public object? Model { get; init; }
 
     /// <summary>The query of the next page, where the body does not say it; null for none.</summary>

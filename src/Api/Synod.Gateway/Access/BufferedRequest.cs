@@ -6,4 +6,8 @@ namespace Synod.Gateway;
 /// The caller of the grain that sends it; null if none is known. It is the author, even if the silo's client has a key of its own.
 /// </param>
 /// <param name="KeylessRefusal">Why its sender is refused while the service has no keys; null if the sender is admitted then.</param>
-internal sealed record BufferedRequest(bool IsTrusted, AuthorId? OnBehalfOf = null, string? KeylessRefusal = null);
+internal sealed record BufferedRequest(bool IsTrusted, AuthorId? OnBehalfOf = null, string? KeylessRefusal = null)
+{
+    /// <summary>True if the sender is in this process, so that a payment's response may stay an object.</summary>
+    public bool TakesModel { get; init; }
+}

@@ -53,7 +53,7 @@ internal sealed class FastPath(
         if (submit is not null && parts.Runner.NeedsNoMemory(submit) && limits.Working.AttemptAcquire() is { IsAcquired: true } permit)
         {
             request.BodyReader.AdvanceTo(body.Buffer.End);
-            return SubmitAsync(httpContext, submit, caller, author, permit);
+            return SubmitAsync(httpContext, submit, caller, author, permit, takesModel: inMemory is { TakesModel: true });
         }
 
         if (isCounted)
@@ -137,7 +137,8 @@ internal sealed class FastPath(
         return caller.May(Right.Write, ledger) && caller.May(Right.Read, ledger);
     }
 
-    private async Task SubmitAsync(HttpContext httpContext, SubmitCommands submit, Caller caller, AuthorId author, RateLimitLease permit)
+    private async Task SubmitAsync(
+        HttpContext httpContext, SubmitCommands submit, Caller caller, AuthorId author, RateLimitLease permit, bool takesModel)
     {
         var ledger = submit.Ledger;
         var transactions = (TransactionBatch)submit.Commands;
@@ -172,6 +173,12 @@ internal sealed class FastPath(
             }
 
             var answer = await TransactionEndpoints.AnswerAsync(httpContext, caller, ledger, transactions.IdOf(0), results[0]);
+            if (takesModel && answer is IModelAnswer model)
+            {
+                model.HandOver(httpContext);
+                return;
+            }
+
             await answer.ExecuteAsync(httpContext);
         }
 #pragma warning disable CA1031 // As in ProblemMiddleware: each exception becomes an answer.

@@ -59,12 +59,19 @@ internal sealed class WholeAnswer(ReadOnlyMemory<byte> bytes, string type, int s
         && !request.Path.StartsWithSegments("/health", StringComparison.OrdinalIgnoreCase);
 }
 
-/// <summary>An answer whose body is still an object, which an embedded client takes in place of its JSON.</summary>
+/// <summary>An answer whose body is still an object, which a client in this process takes in place of its JSON.</summary>
 internal interface IModelAnswer
 {
     object? Model { get; }
 
     int Status { get; }
+
+    /// <summary>Becomes a feature of the request, whose response then has only a status.</summary>
+    void HandOver(HttpContext httpContext)
+    {
+        httpContext.Features.Set(this);
+        httpContext.Response.StatusCode = Status;
+    }
 }
 
 /// <summary>One JSON value as the answer.</summary>

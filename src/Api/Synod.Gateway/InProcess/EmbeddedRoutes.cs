@@ -88,8 +88,7 @@ internal sealed class EmbeddedRoutes(bool allowsPrivateWebhooks, MemoryBudget me
             return result;
         }
 
-        context.HttpContext.Features.Set(answer);
-        context.HttpContext.Response.StatusCode = answer.Status;
+        answer.HandOver(context.HttpContext);
         return Results.Empty;
     }
 

@@ -23,6 +23,7 @@ internal sealed class ApiCallTransport(Func<ApiCall, CancellationToken, Task<Api
         cancellationToken.ThrowIfCancellationRequested();
         return new ApiAnswer(reply.Status, reply.Body, WaitOf(reply.RetryAfter))
         {
+            Model = reply.Model,
             NextPage = ApiAnswer.NextPageIn(reply.Link),
             IsOfWrite = request.IsWrite,
         };

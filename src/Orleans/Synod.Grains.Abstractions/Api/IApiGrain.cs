@@ -25,4 +25,9 @@ internal sealed record ApiCall(
 
 /// <summary>A response, with the headers that the client reads.</summary>
 [GenerateSerializer, Immutable, Alias("synod.ApiReply")]
-internal sealed record ApiReply(int Status, string? RetryAfter, string? Link, byte[] Body);
+internal sealed record ApiReply(int Status, string? RetryAfter, string? Link, byte[] Body)
+{
+    /// <summary>The body as an object, for a client in the gateway's own silo; null if the body is in bytes.</summary>
+    [field: NonSerialized]
+    public object? Model { get; init; }
+}
