@@ -40,3 +40,15 @@ internal sealed record Offer(string Payee, double Seconds)
 /// <param name="Refused">The number that failed without an effect.</param>
 /// <param name="Unknown">The number with an unknown outcome.</param>
 internal sealed record OfferResult(float[] AcknowledgedAt, double MedianMs, long Refused, long Unknown);
+
+/// <summary>Real payments in a closed loop, between random accounts. The ledgers get them in turn.</summary>
+/// <param name="Accounts">The accounts that each ledger has: at least two.</param>
+/// <param name="Callers">So many callers each start a payment when their previous one has ended.</param>
+/// <param name="Seconds">For how long new ones start.</param>
+/// <param name="Seed">Determines the accounts and the amounts.</param>
+internal sealed record TenantOffer(string[] Ledgers, string[] Accounts, int Callers, double Seconds, int Seed);
+
+/// <summary>The payments of a <see cref="TenantOffer"/>, which were all acknowledged.</summary>
+/// <param name="Amount">The sum of all their transfers.</param>
+/// <param name="LatenciesMs">The latency of each.</param>
+internal sealed record TenantResult(ulong Amount, float[] LatenciesMs);

@@ -1,10 +1,12 @@
-// The application of the benchmark "overload". POST /offer makes payments in one way, with the clients' default timeouts and retries.
+// The application of the benchmarks "overload" (POST /offer) and "deployments" (POST /tenants). It makes payments in one way, with the
+// clients' default timeouts and retries. It is also built against earlier releases, so it uses only documented calls.
 //
 //   --Way Http|CrowdedHttp --Servers URL,URL,...
 //   --Way ClientApp|LedgerGrain --Gateways HOST:PORT,HOST:PORT,...
 //   --Way Grains --Database CONNECTION --Key FILE --Data DIRECTORY --SiloPort PORT --GatewayPort PORT --PrimaryPort PORT
 
 using System.Net;
+using System.Runtime;
 using System.Text.Json;
 using Synod.Client;
 using Synod.Grains;
@@ -16,6 +18,7 @@ var builder = WebApplication.CreateBuilder(args);
 var settings = builder.Configuration;
 var way = settings.GetValue<CallWay>("Way");
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
+builder.Services.AddSingleton<CurrentRun>();
 switch (way)
 {
     case CallWay.Http:
@@ -39,6 +42,11 @@ if (way == CallWay.Grains)
 }
 
 app.MapPost("/offer", RunAsync);
+app.MapPost("/tenants", PayTenantsAsync);
+
+// The one metric by which a benchmark knows that a process is warm.
+app.MapGet("/metrics", () => FormattableString.Invariant(
+    $"dotnet_jit_compilation_time_seconds_total {JitInfo.GetCompilationTime().TotalSeconds}\n"));
 await app.StartAsync();
 Console.WriteLine($"Listening on {app.Urls.First()}");
 await app.WaitForShutdownAsync();
@@ -71,6 +79,19 @@ async Task<OfferResult> RunAsync(Offer offer)
     var client = app.Services.GetRequiredService<ISynodClient>();
     var ledger = LedgerName.Parse(Offer.Ledger);
     return await new OfferRun(offer, payment => client.SubmitAsync(ledger, payment)).RunAsync();
+}
+
+Task<TenantResult> PayTenantsAsync(TenantOffer offer)
+{
+    var run = new TenantRun(offer, app.Services.GetRequiredService<ISynodClient>());
+    if (way != CallWay.Grains)
+    {
+        return run.RunAsync(_ => Task.Run(run.PayUntilEndAsync));
+    }
+
+    app.Services.GetRequiredService<CurrentRun>().Value = run;
+    var grains = app.Services.GetRequiredService<IGrainFactory>();
+    return run.RunAsync(caller => grains.GetGrain<ITenantGrain>($"{Environment.ProcessId}-{caller}").PayAsync());
 }
 
 static async Task PayAsync(ILedgerGrain grain, SubmitTransaction payment)

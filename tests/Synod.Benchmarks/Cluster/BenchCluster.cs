@@ -32,8 +32,8 @@ internal sealed class BenchCluster : IAsyncDisposable
     /// <summary>The connection to the tables.</summary>
     public string Store => _postgres?.ConnectionTo("postgres") ?? _standIn?.Tables(account: 1) ?? Tables.Connection;
 
-    /// <summary>The CPU time that PostgreSQL has used; zero on an emulator.</summary>
-    public TimeSpan DatabaseTime => _postgres is null ? TimeSpan.Zero : Benchmarks.Usage.WithChildren(_postgres.ProcessId);
+    /// <summary>The database of the votes; null on an emulator.</summary>
+    public PostgresServer? Postgres => _postgres;
 
     private string Certificate => Path.Combine(_directory.Root, "stand-in.pem");
 
@@ -88,6 +88,7 @@ internal sealed class BenchCluster : IAsyncDisposable
             "--acceptors", $"{plan.Acceptors}",
             .. Blobs is null ? Array.Empty<string>() : ["--index-blobs", Blobs.Connection, "--index-cache-mib", $"{plan.IndexCacheMib}"],
             .. plan.SleepAfter is null ? Array.Empty<string>() : ["--sleep-after", plan.SleepAfter],
+            .. plan.FirstKey is null ? Array.Empty<string>() : ["--first-key", plan.FirstKey],
         ];
         _silos.Add(_processes.Add());
         await _silos[^1].StartAsync().WaitAsync(cancellationToken);
@@ -192,6 +193,9 @@ internal sealed record ClusterPlan(string? Directory, int Acceptors, string Silo
 
     /// <summary>The value of <c>--sleep-after</c>; null if no ledger sleeps.</summary>
     public string? SleepAfter { get; init; }
+
+    /// <summary>The value of <c>--first-key</c>; null for a store without API keys.</summary>
+    public string? FirstKey { get; init; }
 
     /// <summary>The words before <c>dotnet</c> in a silo's command line.</summary>
     public string[] Launcher { get; init; } = [];

@@ -19,10 +19,13 @@ internal static class CompareCommand
         var warmUp = LoadOptions.Of("--warm-up", "Warm-up before each measurement, in percent of its transactions.", 50);
         var batch = LoadOptions.Of("--batch", "Transactions in a batch.", LoadPlan.MaxBatch);
         var accounts = LoadOptions.Of("--accounts", "Accounts to move money between.", 10_000);
+        var tenants = LoadOptions.Of("--tenants", "Compares only so many tenants on three silos, and no server.", 0);
+        var seconds = LoadOptions.Of("--duration", "With --tenants: seconds of one round.", 3.0);
+        var longest = LoadOptions.Of("--longest-warm-up", "With --tenants: seconds after which the silos count as warm.", 900.0);
         var json = LoadOptions.Of<string?>("--json", "A file for the result.", null);
         var command = new Command("compare", "Synod and PostgreSQL under the same load.")
         {
-            directory, rounds, singles, batched, warmUp, batch, accounts, json,
+            directory, rounds, singles, batched, warmUp, batch, accounts, tenants, seconds, longest, json,
         };
         command.SetAction(async (parsed, stop) =>
         {
@@ -36,9 +39,13 @@ internal static class CompareCommand
             var times = Rounds.Checked(parsed.GetValue(rounds));
             var (output, log) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
             var parent = parsed.GetValue(directory);
+            var ledgers = LoadOptions.Between(0, LoadPlan.MaxConnections, parsed, tenants);
+            var duration = LoadOptions.Seconds(parsed, seconds);
+            var limits = new WarmUpLimits(LoadOptions.Seconds(parsed, longest), WarmUpLimits.UsualCompileAfter);
             await using var cluster = await BenchPostgres.StartAsync(parent);
-            var comparison = new Comparison(cluster, parent, log, stop);
-            var report = await comparison.RunAsync(single, many, times, Concurrencies, BatchConnections);
+            var report = ledgers > 0
+                ? await new TenantComparison(cluster, parent, duration, log, stop).RunAsync(ledgers, times, limits, Concurrencies)
+                : await new Comparison(cluster, parent, log, stop).RunAsync(single, many, times, Concurrencies, BatchConnections);
             report.WriteTo(output);
             await JsonFile.WriteAsync(parsed.GetValue(json), report, stop);
         });

@@ -63,4 +63,15 @@ internal sealed class LoadOptions
         };
         return plan.Problem() is { } problem ? throw new BenchmarkException(problem, ExitCode.Usage) : plan;
     }
+
+    /// <summary>The value of an option that has bounds.</summary>
+    public static int Between(int least, int most, ParseResult parsed, Option<int> option) =>
+        parsed.GetValue(option) is var value && value >= least && value <= most
+            ? value
+            : throw new BenchmarkException($"{option.Name} is {least} to {most}.", ExitCode.Usage);
+
+    /// <summary>The value of an option in seconds.</summary>
+    public static TimeSpan Seconds(ParseResult parsed, Option<double> option) => parsed.GetValue(option) is > 0 and <= 3_600 and var value
+        ? TimeSpan.FromSeconds(value)
+        : throw new BenchmarkException($"{option.Name} is over 0 and at most 3,600 seconds.", ExitCode.Usage);
 }

@@ -1,5 +1,9 @@
 using System.Globalization;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using Synod.Engine.Access;
 using Synod.Hosting;
+using Synod.OverloadApp;
 
 namespace Synod.Benchmarks;
 
@@ -20,6 +24,36 @@ internal enum DeploymentKind
 
     /// <summary>Silos with one acceptor and the index on PostgreSQL.</summary>
     Postgres,
+
+    /// <summary>The same with API keys, and with tracing that samples no request.</summary>
+    GuardedPostgres,
+
+    /// <summary>An application's own silos on PostgreSQL.</summary>
+    OwnSilos,
+}
+
+/// <summary>What a deployment has besides its kind and its build.</summary>
+/// <param name="Directory">The parent of its stores; null for the system's temporary directory.</param>
+internal sealed record DeploymentOptions(string? Directory)
+{
+    /// <summary>The number of silos, if it has any.</summary>
+    public int Silos { get; init; } = 3;
+
+    /// <inheritdoc cref="ClusterPlan.SleepAfter"/>
+    public string? SleepAfter { get; init; }
+
+    /// <summary>True to start a client app beside Synod's own silos.</summary>
+    public bool HasClientApp { get; init; }
+}
+
+/// <summary>The CPU time of a deployment. That of an emulator of Azure, or of a client app, is in neither part.</summary>
+/// <param name="Synod">That of the server, the nodes or the silos.</param>
+/// <param name="Database">That of PostgreSQL; null if there is none.</param>
+internal readonly record struct CpuTimes(TimeSpan Synod, TimeSpan? Database)
+{
+    public static CpuTimes operator -(CpuTimes left, CpuTimes right) => new(left.Synod - right.Synod, left.Database - right.Database);
+
+    public static CpuTimes operator *(CpuTimes times, double factor) => new(times.Synod * factor, times.Database * factor);
 }
 
 /// <summary>The processes of one build in one deployment.</summary>
@@ -27,90 +61,52 @@ internal sealed class BenchDeployment : IAsyncDisposable
 {
     private const string CompilerMetric = "dotnet_jit_compilation_time_seconds_total";
 
+    // Synod's own silo has this setting built in. An application would need many times as long to warm up without it.
+    private static readonly string[] AppLauncher = ["env", "DOTNET_TC_CallCountingDelayMs=0"];
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
-    private readonly Func<ValueTask> _end;
+    private readonly Stack<Func<ValueTask>> _cleanUp = new();
+    private PostgresServer? _postgres;
 
-    private BenchDeployment(IReadOnlyList<ServerProcess> programs, Func<ValueTask> end) => (Programs, _end) = (programs, end);
+    private BenchDeployment()
+    {
+    }
 
-    public IReadOnlyList<ServerProcess> Programs { get; }
+    /// <summary>The server, the nodes or the silos.</summary>
+    public IReadOnlyList<ServerProcess> Programs { get; private set; } = [];
+
+    /// <summary>The processes that can make an <see cref="ApplicationLoad"/>: a client app, an application's silos, or none.</summary>
+    public IReadOnlyList<ServerProcess> Apps { get; private set; } = [];
+
+    /// <summary>The addresses of the <see cref="Programs"/>, with the key that they ask for.</summary>
+    public IReadOnlyList<ServerAddress> Addresses => [.. Programs.Select(AddressOf)];
 
     /// <summary>How many requests of loads it has got.</summary>
     public long Requests { get; set; }
 
-    private Func<TimeSpan> DatabaseTime { get; init; } = () => TimeSpan.Zero;
+    private string? ApiKey { get; set; }
 
     /// <summary>Starts a deployment with fresh stores.</summary>
-    /// <param name="kind">The deployment.</param>
-    /// <param name="build">Its programs.</param>
-    /// <param name="parent">The directory for its stores; null for the system's temporary directory.</param>
-    /// <param name="stop">Stops the waiting.</param>
-    /// <param name="launcher">The words before <c>dotnet</c> in the command line of a server or a silo.</param>
     public static async Task<BenchDeployment> StartAsync(
-        DeploymentKind kind, BenchBuild build, string? parent, CancellationToken stop, params string[] launcher)
+        DeploymentKind kind, BenchBuild build, DeploymentOptions options, CancellationToken stop)
     {
-        if (kind == DeploymentKind.Nodes)
-        {
-            return await StartNodesAsync(build.Cli, parent, stop);
-        }
-
-        if (kind != DeploymentKind.Server)
-        {
-            var plan = new ClusterPlan(parent, Acceptors: 1, build.Silo)
-            {
-                IsOnStandIn = kind == DeploymentKind.LateSilos,
-                Launcher = launcher,
-            };
-            return await StartSilosAsync(plan, silos: 3, stop);
-        }
-
-        var data = BenchDirectory.Create(parent);
+        var deployment = new BenchDeployment();
         try
         {
-            var server = await ChildProgram.StartServerAsync(
-                build.Cli, ["serve", "--data", Path.Combine(data.Root, "data"), "--urls", "http://127.0.0.1:0"], launcher, stop);
-            return new([server], async () =>
+            await (kind switch
             {
-                await server.DisposeAsync();
-                data.Dispose();
+                DeploymentKind.Server => deployment.StartServerAsync(build, options, stop),
+                DeploymentKind.Nodes => deployment.StartNodesAsync(build, options, stop),
+                DeploymentKind.OwnSilos => deployment.StartOwnSilosAsync(build, options, stop),
+                _ => deployment.StartSilosAsync(kind, build, options, stop),
             });
+            return deployment;
         }
         catch
         {
-            data.Dispose();
+            await deployment.DisposeAsync();
             throw;
         }
-    }
-
-    /// <summary>Starts three nodes of a <c>synod.dll</c>, and waits until they are whole.</summary>
-    public static async Task<BenchDeployment> StartNodesAsync(string program, string? parent, CancellationToken stop)
-    {
-        var directory = BenchDirectory.Create(parent);
-        var nodes = ProcessCluster.OfNodes(directory.Root);
-        nodes.Program = Path.GetFullPath(program);
-        try
-        {
-            PemCheckpointSigner.Create(nodes.Key).Dispose();
-            await nodes.RecoverAsync("whole", stop);
-            return new([.. nodes.Members.Select(node => node.Process)], EndAsync);
-        }
-        catch
-        {
-            await EndAsync();
-            throw;
-        }
-
-        async ValueTask EndAsync()
-        {
-            await nodes.DisposeAsync();
-            directory.Dispose();
-        }
-    }
-
-    /// <summary>Starts any number of silos.</summary>
-    public static async Task<BenchDeployment> StartSilosAsync(ClusterPlan plan, int silos, CancellationToken stop)
-    {
-        var cluster = await BenchCluster.StartAsync(plan, silos, stop);
-        return new([.. cluster.Silos.Select(silo => silo.Process)], cluster.DisposeAsync) { DatabaseTime = () => cluster.DatabaseTime };
     }
 
     /// <summary>Reads the time that a process has spent in the JIT compiler from its metrics.</summary>
@@ -124,41 +120,107 @@ internal sealed class BenchDeployment : IAsyncDisposable
             ? double.Parse(sample[Math.Max(sample.LastIndexOf('}'), 0)..].Split(' ')[1], CultureInfo.InvariantCulture)
             : throw new BenchmarkException($"A process does not report the metric {name}.");
 
-    /// <summary>The resources that its processes have used, with the CPU time of PostgreSQL, but not that of an emulator.</summary>
-    public ResourceUsage Usage()
-    {
-        var own = Benchmarks.Usage.Of(Programs);
-        return own with { Cpu = own.Cpu + DatabaseTime() };
-    }
+    /// <summary>The resources that its <see cref="Programs"/> have used.</summary>
+    public ResourceUsage Usage() => Benchmarks.Usage.Of(Programs);
 
-    /// <summary>The time that each process has spent in the JIT compiler.</summary>
-    public Task<TimeSpan[]> ReadCompilerTimesAsync(CancellationToken stop) => Task.WhenAll(Programs.Select(
+    public CpuTimes ReadCpuTimes() => new(Usage().Cpu, _postgres is null ? null : Benchmarks.Usage.WithChildren(_postgres.ProcessId));
+
+    /// <summary>The time that each of its programs and applications has spent in the JIT compiler.</summary>
+    public Task<TimeSpan[]> ReadCompilerTimesAsync(CancellationToken stop) => Task.WhenAll(Programs.Union(Apps).Select(
         async program => CompilerTimeIn(await _http.GetStringAsync(new Uri(program.Address.Url, "metrics"), stop))));
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _http.Dispose();
-        return _end();
+        while (_cleanUp.TryPop(out var cleanUp))
+        {
+            await cleanUp();
+        }
     }
-}
 
-/// <summary>The programs of a build.</summary>
-/// <param name="Cli">The path of <c>synod.dll</c>.</param>
-/// <param name="Silo">The path of <c>Synod.Silo.dll</c>.</param>
-internal sealed record BenchBuild(string Cli, string Silo)
-{
-    /// <summary>The build that this program belongs to.</summary>
-    public static BenchBuild Own => new(ChildProgram.Cli, ChildProgram.Silo);
+    private ServerAddress AddressOf(ServerProcess program) => ApiKey is null ? program.Address : program.Address with { ApiKey = ApiKey };
 
-    /// <summary>The Release build in another clone.</summary>
-    /// <exception cref="BenchmarkException">It is not built.</exception>
-    public static BenchBuild In(string clone)
+    private async Task StartServerAsync(BenchBuild build, DeploymentOptions options, CancellationToken stop)
     {
-        return new(PathOf("Synod.Cli", "synod.dll"), PathOf("Synod.Silo", "Synod.Silo.dll"));
+        string[] arguments = ["serve", "--data", Path.Combine(CreateDirectory(options), "data"), "--urls", "http://127.0.0.1:0"];
+        Programs = [Keep(await ChildProgram.StartServerAsync(build.Cli, arguments, build.Launcher, stop))];
+    }
 
-        string PathOf(string project, string file) =>
-            Path.GetFullPath(Path.Combine(clone, "src", project, "bin/Release/net10.0", file)) is var path && File.Exists(path)
-                ? path
-                : throw new BenchmarkException($"{path} is missing. Run 'dotnet build -c Release' in {clone}.", ExitCode.Usage);
+    private async Task StartNodesAsync(BenchBuild build, DeploymentOptions options, CancellationToken stop)
+    {
+        var nodes = Keep(ProcessCluster.OfNodes(CreateDirectory(options)));
+        nodes.Program = Path.GetFullPath(build.Cli);
+        nodes.Launcher = _ => build.Launcher;
+        PemCheckpointSigner.Create(nodes.Key).Dispose();
+        await nodes.RecoverAsync("whole", stop);
+        Programs = [.. nodes.Members.Select(node => node.Process)];
+    }
+
+    private async Task StartSilosAsync(DeploymentKind kind, BenchBuild build, DeploymentOptions options, CancellationToken stop)
+    {
+        var app = options.HasClientApp ? build.FindApp() : null;
+        var plan = new ClusterPlan(options.Directory, Acceptors: 1, build.Silo)
+        {
+            IsOnStandIn = kind == DeploymentKind.LateSilos,
+            IsOnPostgres = kind is DeploymentKind.Postgres or DeploymentKind.GuardedPostgres,
+            SleepAfter = options.SleepAfter,
+            Launcher = build.Launcher,
+        };
+        if (kind == DeploymentKind.GuardedPostgres)
+        {
+            plan = await GuardAsync(plan, stop);
+        }
+
+        var cluster = Keep(await BenchCluster.StartAsync(plan, options.Silos, stop));
+        _postgres = cluster.Postgres;
+        Programs = [.. cluster.Silos.Select(silo => silo.Process)];
+        if (app is not null)
+        {
+            var client = Keep(new AppProcesses(app, [.. AppLauncher, .. build.Launcher]));
+            await client.StartCallerAsync(CallWay.ClientApp, cluster.Silos, stop);
+            Apps = client.All;
+        }
+    }
+
+    private async Task<ClusterPlan> GuardAsync(ClusterPlan plan, CancellationToken stop)
+    {
+        ApiKey = AccessKey.Prefix + RandomNumberGenerator.GetHexString(64, lowercase: true);
+        _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", ApiKey);
+        var collector = Keep(await TraceSink.StartAsync(stop));
+        var variables = collector.Variables.Select(variable => $"{variable.Name}={variable.Value}");
+        return plan with
+        {
+            FirstKey = $"{AccessKey.HashOf(ApiKey)}",
+            Launcher = ["env", .. variables, "OTEL_TRACES_SAMPLER=parentbased_always_off", .. plan.Launcher],
+        };
+    }
+
+    private async Task StartOwnSilosAsync(BenchBuild build, DeploymentOptions options, CancellationToken stop)
+    {
+        var app = build.FindApp();
+        var directory = CreateDirectory(options);
+        _postgres = Keep(await BenchPostgres.StartAsync(options.Directory));
+        var silos = Keep(new AppProcesses(app, [.. AppLauncher, .. build.Launcher]));
+        await silos.StartSilosAsync(options.Silos, _postgres.ConnectionTo("postgres"), directory, stop);
+        Programs = silos.All;
+        Apps = silos.All;
+    }
+
+    private string CreateDirectory(DeploymentOptions options)
+    {
+        var directory = BenchDirectory.Create(options.Directory);
+        _cleanUp.Push(() =>
+        {
+            directory.Dispose();
+            return default;
+        });
+        return directory.Root;
+    }
+
+    private T Keep<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _cleanUp.Push(part.DisposeAsync);
+        return part;
     }
 }

@@ -23,6 +23,7 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
             : "");
         Write("CPU µs per payment", builds => Number(CpuOf(LoadMeasurement.Of(builds[0]))));
         WriteIdle("Idle afterwards, in % of one CPU", idle => Number(100 * idle[0].Average()));
+        WriteOfDatabase("PostgreSQL's CPU µs per payment", builds => Number(DatabaseCpuOf(LoadMeasurement.Of(builds[0]))));
     }
 
     /// <summary>The second build's figures divided by the first one's in each round, as median and range; then the figures.</summary>
@@ -34,9 +35,15 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
             + $"{Number(100 * idle[1].Average())} % of a CPU against {Number(100 * idle[0].Average())} %");
         Write("Per second, against the other build", builds => Both(builds, all => all.PerSecond));
         Write("CPU µs per payment, against the other build", builds => Both(builds, CpuOf));
+        WriteOfDatabase("PostgreSQL's CPU time, times the other build's", builds => Ratio(builds, DatabaseCpuOf));
+        WriteOfDatabase("PostgreSQL's CPU µs per payment, against the other build", builds => Both(builds, DatabaseCpuOf));
     }
 
     private static double CpuOf(LoadMeasurement round) => round.Cpu!.Value.TotalMicroseconds / round.Transactions;
+
+    private static double DatabaseCpuOf(LoadMeasurement round) => round.DatabaseCpu!.Value.TotalMicroseconds / round.Transactions;
+
+    private static bool HasDatabase(IReadOnlyList<IReadOnlyList<LoadMeasurement>> builds) => builds[0][0].DatabaseCpu is not null;
 
     private static string Number(double value) => value.ToString(value < 100 ? "N1" : "N0", CultureInfo.InvariantCulture);
 
@@ -50,10 +57,14 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
     {
         DeploymentKind.Server => "One server",
         DeploymentKind.Nodes => "Three nodes",
-        DeploymentKind.Silos => result.Silos == 3 ? "Three silos on Azurite" : $"{result.Silos} silos on Azurite",
-        DeploymentKind.Postgres => result.Silos == 3 ? "Three silos on PostgreSQL" : $"{result.Silos} silos on PostgreSQL",
-        _ => result.Silos == 3 ? "Three silos on the stand-in for Azure" : $"{result.Silos} silos on the stand-in for Azure",
+        DeploymentKind.Silos => $"{SilosOf(result)} on Azurite",
+        DeploymentKind.Postgres => $"{SilosOf(result)} on PostgreSQL",
+        DeploymentKind.GuardedPostgres => $"{SilosOf(result)} on PostgreSQL, with keys and tracing",
+        DeploymentKind.OwnSilos => $"{SilosOf(result)} of an application, on PostgreSQL",
+        _ => $"{SilosOf(result)} on the stand-in for Azure",
     };
+
+    private static string SilosOf(DeploymentResult result) => result.Silos == 3 ? "Three silos" : $"{result.Silos} silos";
 
     private void Write(string title, Func<IReadOnlyList<IReadOnlyList<LoadMeasurement>>, string> cell)
     {
@@ -63,6 +74,14 @@ internal sealed class DeploymentTables(IReadOnlyList<DeploymentResult> results, 
         foreach (var load in results.SelectMany(result => result.Loads.Keys).Distinct().Order())
         {
             WriteRow(PaymentLoad.Of(load).Name, result => result.Loads.TryGetValue(load, out var builds) ? cell(builds) : "");
+        }
+    }
+
+    private void WriteOfDatabase(string title, Func<IReadOnlyList<IReadOnlyList<LoadMeasurement>>, string> cell)
+    {
+        if (results.SelectMany(result => result.Loads.Values).Any(HasDatabase))
+        {
+            Write(title, builds => HasDatabase(builds) ? cell(builds) : "");
         }
     }
 

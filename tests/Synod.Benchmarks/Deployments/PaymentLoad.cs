@@ -20,6 +20,8 @@ internal enum LoadKind
     ClientMany,
     ClientShards,
     ClientLedgers,
+    GrainTenants,
+    AppTenants,
 
     /// <summary>See <see cref="QuietTenants"/>. Only on silos.</summary>
     Quiet,
@@ -42,6 +44,12 @@ internal enum LoadRoute
 
     /// <summary>Through the .NET client with all addresses, of which the leader's is not the first.</summary>
     Client,
+
+    /// <summary>Through <c>ISynodClient</c> in grains, on each of an application's own silos.</summary>
+    Grains,
+
+    /// <summary>Through <c>ISynodClient</c> in one Orleans client app.</summary>
+    ClientApp,
 }
 
 /// <summary>A load on ledgers of its own.</summary>
@@ -56,6 +64,21 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
 
     public LoadRoute Route { get; init; }
 
+    public bool IsMadeByApplication => Route is LoadRoute.Grains or LoadRoute.ClientApp;
+
+    /// <summary>True if a deployment can take a load.</summary>
+    public static bool RunsOn(LoadKind load, DeploymentKind deployment) => (load, deployment) switch
+    {
+        (LoadKind.GrainTenants, _) => deployment == DeploymentKind.OwnSilos,
+        (LoadKind.AppTenants, _) => deployment is DeploymentKind.Silos or DeploymentKind.LateSilos or DeploymentKind.Postgres,
+
+        // They do not log which of them is the leader.
+        (_, DeploymentKind.OwnSilos) => load == LoadKind.Idle || Of(load).Route == LoadRoute.Random,
+        (LoadKind.Quiet, _) => deployment is not (DeploymentKind.Server or DeploymentKind.Nodes),
+        (LoadKind.Forwarded, _) => deployment != DeploymentKind.Server,
+        _ => true,
+    };
+
     // With accounts that are drawn at random, three of four transfers on four shards are between two.
     public static PaymentLoad Of(LoadKind kind) => kind switch
     {
@@ -65,6 +88,8 @@ internal sealed record PaymentLoad(string Name, LoadPlan Plan, BodyKind Body = B
         LoadKind.Shards => new("64 connections, four shards", Many with { Shards = 4, CrossShardPercent = 75 }),
         LoadKind.Ledgers => new("64 connections, 64 ledgers", Many with { Ledgers = 64, Accounts = 30 }),
         LoadKind.Tenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, random gateways", Route = LoadRoute.Random },
+        LoadKind.GrainTenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, from grains", Route = LoadRoute.Grains },
+        LoadKind.AppTenants => Of(LoadKind.Ledgers) with { Name = "64 ledgers, from a client app", Route = LoadRoute.ClientApp },
         LoadKind.RandomOne => Of(LoadKind.One).AtRandom(),
         LoadKind.RandomMany => Of(LoadKind.Many).AtRandom(),
         LoadKind.RandomShards => Of(LoadKind.Shards).AtRandom(),

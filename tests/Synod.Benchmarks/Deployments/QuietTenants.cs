@@ -40,9 +40,9 @@ internal sealed class QuietTenants(IReadOnlyList<BenchDeployment> builds, TextWr
     // Each round opens one connection for each ledger.
     private static HttpTarget TargetOf(BenchDeployment build)
     {
-        var silos = build.Programs;
-        var target = HttpTarget.At(Plan.Mix(), BodyKind.Json, silos[0].Address, "quiet");
-        target.GatewaysOf = number => [silos[((number % Plan.Ledgers) + (number / Plan.Ledgers)) % silos.Count].Address];
+        var silos = build.Addresses;
+        var target = HttpTarget.At(Plan.Mix(), BodyKind.Json, silos[0], "quiet");
+        target.GatewaysOf = number => [silos[((number % Plan.Ledgers) + (number / Plan.Ledgers)) % silos.Count]];
         return target;
     }
 
@@ -63,21 +63,21 @@ internal sealed class QuietTenants(IReadOnlyList<BenchDeployment> builds, TextWr
         await Pause.ForAsync(paid[^1].Took, stop);
         var idle = await MeasureMinuteAsync(number, session, payments: 0, stop);
         await session.CheckAsync(stop);
-        return paid.ConvertAll(round => round with { Cpu = round.Cpu - idle.Cpu });
+        return paid.ConvertAll(round => round with { CpuTimes = round.CpuTimes - idle.CpuTimes });
     }
 
     private async Task<LoadMeasurement> MeasureMinuteAsync(int number, LoadSession session, int payments, CancellationToken stop)
     {
         var build = builds[number];
         var compiled = await build.ReadCompilerTimesAsync(stop);
-        var (start, before) = (Stopwatch.GetTimestamp(), build.Usage().Cpu);
+        var (start, before) = (Stopwatch.GetTimestamp(), build.ReadCpuTimes());
         var sent = await session.SendAsync(session.Next + payments, null, stop);
         await PassAsync(start, Minute, stop);
-        var cpu = build.Usage().Cpu - before;
+        var cpu = build.ReadCpuTimes() - before;
         var compiler = (await build.ReadCompilerTimesAsync(stop)).Zip(compiled, (now, then) => (now - then).TotalMilliseconds).Sum();
         await progress.WriteLineAsync(
-            $"Quiet tenants, build {number + 1}: a minute with {payments} payments took {cpu.TotalMilliseconds:0} ms of CPU time;"
+            $"Quiet tenants, build {number + 1}: a minute with {payments} payments took {cpu.Synod.TotalMilliseconds:0} ms of CPU time;"
             + $" the compiler ran for {compiler:0} ms");
-        return sent with { Cpu = cpu };
+        return sent with { CpuTimes = cpu };
     }
 }

@@ -58,6 +58,8 @@ internal sealed class HttpTarget : ISumsTarget
 
     public string Name => (_address.SocketFile is null ? "http, " : "http over a socket, ") + _kind.ToString().ToLowerInvariant();
 
+    public IReadOnlyList<string> LedgerNames => [.. _ledgers.Select(path => Path.GetFileName(path))];
+
     /// <summary>The gateways of a connection, by its number. Each request goes to a random one. Null for the target's address.</summary>
     public Func<int, IEnumerable<ServerAddress>>? GatewaysOf { get; set; }
 

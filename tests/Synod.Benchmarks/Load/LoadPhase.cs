@@ -13,23 +13,19 @@ namespace Synod.Benchmarks;
 /// <param name="end">The number after the last transaction, unless the time is over before.</param>
 /// <param name="duration">The time after which nothing is sent; null for no limit.</param>
 internal sealed class LoadPhase(
-    LoadPlan plan, IReadOnlyList<ILoadConnection> connections, long first, long end, TimeSpan? duration)
+    LoadPlan plan, IReadOnlyList<ILoadConnection> connections, long first, long end, TimeSpan? duration) : ILoadPhase
 {
     private static readonly TimeSpan TimerStep = TimeSpan.FromMilliseconds(1);
     private readonly Lock _lock = new();
     private long _sent;
     private long _started;
 
-    /// <summary>One past the last transaction that was sent.</summary>
     public long Next => first + _sent;
 
-    /// <summary>The latencies of requests.</summary>
     public LatencyHistogram Latencies { get; } = new();
 
-    /// <summary>The outcomes of the transactions.</summary>
     public Tally Tally { get; private set; }
 
-    /// <summary>Sends everything and waits for the answers.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

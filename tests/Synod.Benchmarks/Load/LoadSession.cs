@@ -5,9 +5,12 @@ namespace Synod.Benchmarks;
 /// <summary>The open connections of a load, which send it in parts. Each part continues with the transaction after the last one.</summary>
 /// <param name="target">The target, with its accounts opened.</param>
 /// <param name="plan">The load.</param>
-internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposable
+/// <param name="application">Makes the load in place of connections, in parts that have a duration; null for connections.</param>
+internal sealed class LoadSession(ILoadTarget target, LoadPlan plan, ApplicationLoad? application = null) : IDisposable
 {
-    private readonly ILoadConnection[] _connections = [.. Enumerable.Range(0, plan.Connections).Select(_ => target.Connect())];
+    private readonly ILoadConnection[] _connections =
+        application is null ? [.. Enumerable.Range(0, plan.Connections).Select(_ => target.Connect())] : [];
+
     private TotalsSum _before;
 
     /// <summary>One past the last transaction that was sent.</summary>
@@ -25,7 +28,8 @@ internal sealed class LoadSession(ILoadTarget target, LoadPlan plan) : IDisposab
     /// <param name="cancellationToken">Ends the part.</param>
     public async Task<LoadMeasurement> SendAsync(long end, TimeSpan? duration, CancellationToken cancellationToken)
     {
-        var (first, phase) = (Next, new LoadPhase(plan, _connections[..Callers], Next, end, duration));
+        var first = Next;
+        var phase = application?.Begin(first, duration!.Value) ?? new LoadPhase(plan, _connections[..Callers], first, end, duration);
         var (usage, own) = (target.Usage(), Usage.Own());
         var started = Stopwatch.GetTimestamp();
         var sending = phase.RunAsync(cancellationToken);

@@ -32,9 +32,9 @@ internal static class NeighboursCommand
                 throw new BenchmarkException("--heap-mib, --connections and --duration are at least 1.", ExitCode.Usage);
             }
 
+            var build = BenchBuild.Own with { Variables = [$"DOTNET_GCHeapHardLimit={(long)mebibytes << 20:x}"] };
             await using var deployment = await BenchDeployment.StartAsync(
-                parsed.GetValue(silos) ? DeploymentKind.Silos : DeploymentKind.Server, BenchBuild.Own, parsed.GetValue(directory), stop,
-                "env", $"DOTNET_GCHeapHardLimit={(long)mebibytes << 20:x}");
+                parsed.GetValue(silos) ? DeploymentKind.Silos : DeploymentKind.Server, build, new(parsed.GetValue(directory)), stop);
             using var bench = new NeighboursBench(deployment.Programs, stop);
             await bench.PrepareAsync();
             var results = new List<NeighboursResult>();

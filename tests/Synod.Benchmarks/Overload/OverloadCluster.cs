@@ -10,7 +10,7 @@ internal sealed class OverloadCluster : IAsyncDisposable
 
     private readonly BenchDirectory _directory;
     private readonly string[] _launcher;
-    private readonly List<ServerProcess> _apps = [];
+    private readonly AppProcesses _apps;
     private PostgresServer? _postgres;
     private ProcessCluster? _dedicated;
 
@@ -18,14 +18,15 @@ internal sealed class OverloadCluster : IAsyncDisposable
     {
         _directory = BenchDirectory.Create(plan.Directory);
         _launcher = ["env", $"DOTNET_GCHeapHardLimit={(long)plan.HeapMib << 20:x}"];
+        _apps = new AppProcesses(ChildProgram.OverloadApp, _launcher);
     }
 
     public PostgresServer Postgres => _postgres!;
 
     /// <summary>The processes that take offers: one, or each of the application's own silos.</summary>
-    public IReadOnlyList<ServerProcess> Apps => _apps;
+    public IReadOnlyList<ServerProcess> Apps => _apps.All;
 
-    public IReadOnlyList<ServerProcess> Silos => _dedicated is null ? _apps : [.. _dedicated.Members.Select(silo => silo.Process)];
+    public IReadOnlyList<ServerProcess> Silos => _dedicated is null ? Apps : [.. _dedicated.Members.Select(silo => silo.Process)];
 
     public static async Task<OverloadCluster> StartAsync(CallWay way, OverloadPlan plan, CancellationToken stop)
     {
@@ -59,11 +60,7 @@ internal sealed class OverloadCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var app in _apps)
-        {
-            await app.DisposeAsync();
-        }
-
+        await _apps.DisposeAsync();
         await (_dedicated?.DisposeAsync() ?? default);
         await (_postgres?.DisposeAsync() ?? default);
         _directory.Dispose();
@@ -80,24 +77,8 @@ internal sealed class OverloadCluster : IAsyncDisposable
         }
 
         await _dedicated.RecoverAsync("whole", stop);
-        var gateways = string.Join(',', _dedicated.Members.Select(silo => $"{silo.Address}:{silo.GatewayPort}"));
-        await StartAppAsync(["--Way", $"{way}", "--Servers", _dedicated.Server, "--Gateways", gateways], stop);
+        await _apps.StartCallerAsync(way, _dedicated.Members, stop);
     }
 
-    private async Task StartOwnSilosAsync(CancellationToken stop)
-    {
-        string[] ports = [.. Enumerable.Range(0, SiloCount).Select(_ => Ports.Free())];
-        foreach (var port in ports)
-        {
-            string[] arguments =
-            [
-                "--Way", $"{CallWay.Grains}", "--Database", Postgres.Url, "--Key", Path.Combine(_directory.Root, "signing.key"),
-                "--Data", Path.Combine(_directory.Root, port), "--SiloPort", port, "--GatewayPort", Ports.Free(), "--PrimaryPort", ports[0],
-            ];
-            await StartAppAsync(arguments, stop);
-        }
-    }
-
-    private async Task StartAppAsync(string[] arguments, CancellationToken stop) => _apps.Add(
-        await ChildProgram.StartServerAsync(ChildProgram.OverloadApp, [.. arguments, "--urls", "http://127.0.0.1:0"], _launcher, stop));
+    private Task StartOwnSilosAsync(CancellationToken stop) => _apps.StartSilosAsync(SiloCount, Postgres.Url, _directory.Root, stop);
 }

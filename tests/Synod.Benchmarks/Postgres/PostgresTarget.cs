@@ -5,6 +5,7 @@ using NpgsqlTypes;
 namespace Synod.Benchmarks;
 
 /// <summary>The same ledger in PostgreSQL. Each request is a function call in its own database transaction.</summary>
+/// <remarks>Several ledgers share the tables. Each has its own range of accounts, and they get the transactions in turn.</remarks>
 internal sealed class PostgresTarget : ILoadTarget
 {
     private readonly TransferMix _mix;
@@ -32,7 +33,7 @@ internal sealed class PostgresTarget : ILoadTarget
         _emptyBytes = await BytesAsync(cancellationToken);
         await using (var open = _source.CreateCommand("insert into account (id, asset) select n, $2 from generate_series(0, $1 - 1) n"))
         {
-            open.Parameters.Add(new NpgsqlParameter<int> { TypedValue = _mix.Accounts.Names.Length });
+            open.Parameters.Add(new NpgsqlParameter<int> { TypedValue = _mix.Accounts.Names.Length * _mix.Ledgers });
             open.Parameters.Add(new NpgsqlParameter<string> { TypedValue = BenchAccount.Asset });
             await open.ExecuteNonQueryAsync(cancellationToken);
         }
@@ -85,8 +86,9 @@ internal sealed class PostgresTarget : ILoadTarget
             for (var i = 0; i < count; i++)
             {
                 var transfer = mix.At(first + i);
+                var firstAccount = (int)((first + i) % mix.Ledgers) * mix.Accounts.Names.Length;
                 (_ids[i], _debits[i], _credits[i], _amounts[i]) =
-                    (IdOf(first + i), transfer.Debit, transfer.Credit, transfer.Amount);
+                    (IdOf(first + i), firstAccount + transfer.Debit, firstAccount + transfer.Credit, transfer.Amount);
             }
         }
 

@@ -17,6 +17,16 @@ internal sealed record LoadMeasurement(long Transactions, TimeSpan Took, Latency
     /// <summary>Processor time of the target; null if it is not known.</summary>
     public TimeSpan? Cpu { get; init; }
 
+    /// <summary>Processor time of the target's database, which is not part of <see cref="Cpu"/>; null if it has none.</summary>
+    public TimeSpan? DatabaseCpu { get; init; }
+
+    /// <summary>Both times, for a target whose processor time is known.</summary>
+    public CpuTimes CpuTimes
+    {
+        get => new(Cpu.GetValueOrDefault(), DatabaseCpu);
+        init => (Cpu, DatabaseCpu) = (value.Synod, value.Database);
+    }
+
     /// <summary>Processor time of this process, which includes an in-process target.</summary>
     public TimeSpan ClientCpu { get; init; }
 
@@ -56,6 +66,7 @@ internal sealed record LoadMeasurement(long Transactions, TimeSpan Took, Latency
             CrossShard = laps.Sum(lap => lap.CrossShard),
             Sums = sums,
             Cpu = Sum(laps, lap => lap.Cpu),
+            DatabaseCpu = Sum(laps, lap => lap.DatabaseCpu),
             ClientCpu = Sum(laps, lap => lap.ClientCpu)!.Value,
             Memory = laps[^1].Memory,
             PeakMemory = laps[^1].PeakMemory,

@@ -9,7 +9,7 @@ internal static class ChildProgram
     /// <summary>The same for <c>Synod.Silo.dll</c>.</summary>
     public static string Silo => PathOf("src/Synod.Silo", "Synod.Silo.dll");
 
-    /// <summary>The same for the application of <c>overload</c>.</summary>
+    /// <summary>The same for the application of <c>overload</c> and <c>deployments</c>.</summary>
     public static string OverloadApp => PathOf("tests/Synod.OverloadApp", "Synod.OverloadApp.dll");
 
     /// <summary>The same for the application of <c>catch-up</c>.</summary>

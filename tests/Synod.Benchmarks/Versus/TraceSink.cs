@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Hosting;
 
 namespace Synod.Benchmarks;
 
-/// <summary>A collector of OpenTelemetry that drops what it gets. Programs that are started after it send their traces there.</summary>
+/// <summary>A collector of OpenTelemetry that drops what it gets.</summary>
 internal sealed class TraceSink : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -25,14 +25,19 @@ internal sealed class TraceSink : IAsyncDisposable
         });
     }
 
+    /// <summary>The environment variables with which a program sends its traces here.</summary>
+    public (string Name, string Value)[] Variables =>
+        [("OTEL_EXPORTER_OTLP_ENDPOINT", _app.Urls.Single()), ("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf")];
+
     public static async Task<TraceSink> StartAsync(CancellationToken cancellationToken)
     {
         var sink = new TraceSink();
         await sink._app.StartAsync(cancellationToken);
-        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", sink._app.Urls.Single());
-        Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
         return sink;
     }
+
+    /// <summary>Makes all programs that are started from now on send their traces here.</summary>
+    public void ServeAllPrograms() => Array.ForEach(Variables, one => Environment.SetEnvironmentVariable(one.Name, one.Value));
 
     /// <exception cref="BenchmarkException">No trace has arrived.</exception>
     public void RequireTraces()

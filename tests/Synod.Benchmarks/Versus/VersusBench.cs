@@ -128,7 +128,8 @@ internal sealed class VersusBench : IAsyncDisposable
 
     private async Task<Build> StartMachinesAsync(string program, VersusPlan plan, CancellationToken cancellationToken)
     {
-        var machines = await BenchDeployment.StartNodesAsync(program, plan.Directory, cancellationToken);
+        var build = BenchBuild.Own with { Cli = program };
+        var machines = await BenchDeployment.StartAsync(DeploymentKind.Nodes, build, new(plan.Directory), cancellationToken);
         _cleanUp.Push(machines.DisposeAsync);
         return new Build(program, machines.Programs[0].Address, machines.Usage, Machines: machines.Programs);
     }

@@ -60,6 +60,7 @@ internal static class VersusCommand
             }
 
             await using var collector = parsed.GetValue(tracing) ? await TraceSink.StartAsync(stop) : null;
+            collector?.ServeAllPrograms();
             var report = await VersusBench.RunAsync(plan, stop);
             collector?.RequireTraces();
             report.WriteTo(parsed.InvocationConfiguration.Output);

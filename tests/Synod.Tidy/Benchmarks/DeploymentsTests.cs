@@ -56,6 +56,38 @@ public class DeploymentsTests
         Assert.DoesNotContain("Idle", output.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_databases_time_has_tables_of_its_own_with_empty_cells_for_a_deployment_without_one()
+    {
+        using var output = new StringWriter();
+        var round = RoundsOf([100])[0];
+        LoadMeasurement[][] builds =
+        [
+            [round with { CpuTimes = new(TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(4)) }],
+            [round with { CpuTimes = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1)) }],
+        ];
+        var server = Result(DeploymentKind.Server, LoadKind.One, [100], [100]) with { Idle = [] };
+        var loads = new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>> { [LoadKind.One] = builds };
+
+        new DeploymentTables([server, new(DeploymentKind.Postgres, loads, [])], output).WriteRatios();
+
+        var rows = output.ToString().Split(Environment.NewLine).Where(line => line.StartsWith("| 1 ", StringComparison.Ordinal)).ToArray();
+        Assert.Equal("| 1 connection | 1.00 (1.00..1.00) | 0.50 (0.50..0.50) |", rows[1]);
+        Assert.Equal(["| 1 connection |  | 0.25 (0.25..0.25) |", "| 1 connection |  | 10,000 against 40,000 |"], rows[4..]);
+    }
+
+    [Theory]
+    [InlineData("--env takes NAME=VALUE", "--env", "DOTNET_gcConcurrent")]
+    [InlineData("--settle is over 0", "--settle", "0")]
+    [InlineData("None of --loads runs on it", "--on", "Server", "--loads", "GrainTenants", "AppTenants")]
+    public async Task Options_that_measure_nothing_are_refused(string refusal, params string[] options)
+    {
+        using var errors = new StringWriter();
+
+        Assert.NotEqual(0, await BenchmarkProgram.RunAsync(["deployments", .. options], TextWriter.Null, errors));
+        Assert.Contains(refusal, errors.ToString(), StringComparison.Ordinal);
+    }
+
     private static DeploymentResult Result(DeploymentKind kind, LoadKind load, long[] other, long[] own) => new(
         kind, new Dictionary<LoadKind, IReadOnlyList<IReadOnlyList<LoadMeasurement>>> { [load] = [RoundsOf(other), RoundsOf(own)] },
         [[0.4], [0.1]]);
