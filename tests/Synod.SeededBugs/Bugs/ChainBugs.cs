@@ -11,7 +11,7 @@ internal static class ChainBugs
 {
     private const string Chain = "Synod.Engine.ShardChain";
     private const string Known = "Synod.Engine.EarlierTransactions";
-    private const string Trailing = "Synod.Engine.TrailingIndex";
+    private const string Appends = "Synod.Engine.AppendQueue";
     private const string Blocks = "Synod.Engine.ChosenBlocks";
     private const string Proposer = "Synod.Engine.ShardProposer";
 
@@ -96,7 +96,7 @@ internal static class ChainBugs
             Edits =
             [
                 new(
-                    Trailing,
+                    Appends,
                     "catch (OperationCanceledException e)",
                     """
                     catch (StoreException)
@@ -112,7 +112,7 @@ internal static class ChainBugs
             Checker = BooksBalance,
             MaxSeeds = 50,
             Harm = "An id is looked up while the block that made it is on its way to the index, and the transaction happens twice.",
-            Edits = [new(Trailing, "draft is null || matters(draft)", "draft is null")],
+            Edits = [new(Appends, "draft is null || matters(draft)", "draft is null")],
         },
         new()
         {

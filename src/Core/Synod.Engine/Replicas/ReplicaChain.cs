@@ -347,7 +347,7 @@ internal sealed partial class ReplicaChain
 
             stop.ThrowIfCancellationRequested();
             await WriteAsync(draft, block.Bytes, next: i + 1 < run.Count ? run[i + 1].Block : null);
-            if ((i + 1) % TrailingIndex.BatchBlocks == 0)
+            if ((i + 1) % AppendQueue.BatchBlocks == 0)
             {
                 // Start flushing the buffered blocks in the background. The flush then overlaps with indexing these blocks and executing
                 // the next ones.

@@ -46,7 +46,7 @@ internal sealed partial class LoadedShard
         return holders;
 
         ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindWhileOpenAsync(int next) => next < shards.Count
-            ? shards[next]._chain.Index.WhileOpenAsync(() => FindWhileOpenAsync(next + 1))
+            ? shards[next]._chain.Index.Lease.WhileOpenAsync(() => FindWhileOpenAsync(next + 1))
             : FindInAllAsync();
 
         async ValueTask<IReadOnlyList<KeyValuePair<TransactionId, ShardKey>>> FindInAllAsync()

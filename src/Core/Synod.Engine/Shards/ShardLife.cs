@@ -260,7 +260,7 @@ internal sealed partial class ShardLife(
     {
         if (why.Reason == UnavailableReason.Deleted)
         {
-            chain.Index.PrepareDrop();
+            chain.Index.Lease.PrepareDrop();
         }
 
         Close(why, inDoubt);

@@ -8,7 +8,7 @@ namespace Synod.Engine.Tests;
 /// <summary>A lost index is written again in batches of small blocks.</summary>
 public class RebuildTests
 {
-    private const int Batch = TrailingIndex.BatchBlocks;
+    private const int Batch = AppendQueue.BatchBlocks;
     private const int Payments = Batch + 40;
 
     [Theory]
@@ -73,7 +73,8 @@ public class RebuildTests
         rows.AfterAppend = () => _ = failures-- > 0 ? throw new StoreException("The disk is full.") : 0;
         for (var height = 1UL; height <= 3; height++)
         {
-            await index.AddToBatchAsync(new IndexedBlock(new BlockRow(height, default, height, 1, default, ""), [], [], []), 1, default);
+            var block = new IndexedBlock(new BlockRow(height, default, height, 1, default, ""), [], [], []);
+            await index.Appends.AddToBatchAsync(block, 1, default);
         }
 
         Assert.Equal(0UL, await rows.HeightAsync(BankShard, default));

@@ -157,7 +157,7 @@ internal sealed partial class ShardChain(
             await FindBlockAsync(height, hash, cancellationToken);
         }
 
-        await Index.HoldAsync();
+        await Index.Lease.BeginAsync();
         _shared?.SetRole(shard, IsStandby);
         _indexHeight = await Index.HeightAsync(shard, cancellationToken);
 
@@ -385,7 +385,7 @@ internal sealed partial class ShardChain(
                 var erasures = Index.Recent.Erasures;
                 var hasRow = header.Height <= _newestRow;
                 var block = await _indexing.RecordsOfAsync(draft, lookUp, successor, hasRow, cancellationToken);
-                await Index.AddToBatchAsync(block, draft.Bytes, cancellationToken);
+                await Index.Appends.AddToBatchAsync(block, draft.Bytes, cancellationToken);
                 Index.Recent.Add(draft.Block, block.Row.Checkpoint, erasures);
             }
             else
@@ -486,7 +486,7 @@ internal sealed partial class ShardChain(
 
         // The snapshot is awaited first, because it may still use the index.
         await _snapshots.EndAsync();
-        await Index.EndAsync();
+        await Index.Appends.EndAsync();
     }
 
     /// <summary>Ends the chain, and frees the shard's part of the index once the running reads have ended.</summary>
@@ -513,7 +513,7 @@ internal sealed partial class ShardChain(
         var hasRow = draft.Height <= _newestRow;
         var previous = _state.Head;
         var previousSigner = _state.Signers.Newest;
-        return Index.AppendBehindAsync(draft, async () =>
+        return Index.Appends.AddAsync(draft, async () =>
         {
             // The signing key or the log's name changes with this block, so store the previous block's checkpoint now. The old key may be
             // discarded later, and that checkpoint then proves all blocks under the old key.

@@ -28,7 +28,7 @@ public sealed record FindDecisions([Field(1)] int Participant, [Field(2)] IReadO
         {
             return await ReadAsync(await index.FindTransactionsAsync(shard.Key, ids, cancellationToken), UnindexedBlocks.None);
         }
-        catch (StoreException e) when (e is not CorruptRecordException && index.FindUnindexed() is { } unindexed)
+        catch (StoreException e) when (e is not CorruptRecordException && index.Appends.FindUnindexed() is { } unindexed)
         {
             // The index cannot be written, as on a full disk. Reads of the participant's accounts still need these decisions.
             return await ReadAsync(unindexed.AddTo(await index.FindIndexedAsync(ids, cancellationToken)), unindexed);

@@ -288,7 +288,7 @@ internal sealed partial class PaxosRole
     {
         using var activity = ShardTracing.StartBlock(Key, pending.TracedCallers, pending.Count);
         var start = _ports.Time.GetTimestamp();
-        await _chain.Index.ReserveRoomAsync();
+        await _chain.Index.Appends.ReserveRoomAsync();
 
         // Raise the store format before any acceptor has the block. Otherwise an older version could open the store and find entries that
         // it cannot read.
