@@ -106,7 +106,7 @@ internal sealed partial class MemberRole : IShardRole
             _life.Announce();
             while (!_life.IsDraining && _member is null)
             {
-                await _mailbox.WaitAsync(MaxWait, _ports.Time, cancellationToken);
+                await _mailbox.WaitAsync(MaxWait, _parts.Timeouts, cancellationToken);
                 _chain.Shortage.ThrowIfNoted();
                 ConfirmReadsAsNonMember();
             }

@@ -46,7 +46,8 @@ internal sealed partial class LoadedShard : IShard, ILeadership
         _options = options;
         _failures = new BackgroundFailures(log, key);
         _mailbox = new Mailbox(options.MaxWaitingCommands, onAnswered: () => _deadline!.ForgetAnswered());
-        _acceptors = new ShardAcceptors(key, ports, options);
+        var timeouts = new TimeoutQueue(ports.Time);
+        _acceptors = new ShardAcceptors(key, ports, options) { TimeoutQueue = timeouts };
 
         // Where the signatures of checkpoints come from, if this process does not sign them. A read replica gets them from its source, and
         // a consortium member from the members' decisions. A leader signs its own checkpoints, so for a leader this is null.
@@ -75,7 +76,7 @@ internal sealed partial class LoadedShard : IShard, ILeadership
             Calendar = LedgerCalendar.TryFind(identity.TimeZone, out var calendar) ? calendar : null,
         };
 
-        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, earlier, _reads);
+        var parts = new ShardParts(identity, ports, options, log, _life, _mailbox, _acceptors, _chain, _blocks, earlier, _reads, timeouts);
         Eraser = new ShardEraser(this, parts);
         _alarm = NewAlarm();
         if (_alarm is not null && options.SleepAfter is { } after)

@@ -15,7 +15,8 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     // All guarded by _lock.
     private readonly LinkedList<WaitingCommands> _submissions = new();
     private List<Confirmation> _confirmations = [];
-    private TaskCompletionSource _signal = NewSignal();
+    private bool _isSignalled;
+    private TaskCompletionSource? _signal;
     private TaskCompletionSource? _more;
     private TaskCompletionSource? _urgent;
     private int _commands;
@@ -96,15 +97,21 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>Waits until there is work, or the time limit is reached.</summary>
-    public ValueTask WaitAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    public ValueTask WaitAsync(TimeSpan limit, TimeoutQueue timeouts, CancellationToken cancellationToken)
     {
-        Task signal;
+        TaskCompletionSource signal;
         lock (_lock)
         {
-            signal = _signal.StayOnScheduler();
+            if (_isSignalled)
+            {
+                return default;
+            }
+
+            signal = NewSignal();
+            _signal = signal;
         }
 
-        return WaitForAsync(signal, limit, time, cancellationToken);
+        return WaitForAsync(signal, limit, timeouts, cancellationToken);
     }
 
     /// <summary>
@@ -124,9 +131,9 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
     }
 
     /// <summary>Waits until there is work other than riders (commands that no client waits for), or the time limit is reached.</summary>
-    public ValueTask WaitForUrgentAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    public ValueTask WaitForUrgentAsync(TimeSpan limit, TimeoutQueue timeouts, CancellationToken cancellationToken)
     {
-        Task signal;
+        TaskCompletionSource signal;
         lock (_lock)
         {
             if (!HasOnlyRiders)
@@ -134,11 +141,11 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
                 return default;
             }
 
-            _urgent = NewSignal();
-            signal = _urgent.StayOnScheduler();
+            signal = NewSignal();
+            _urgent = signal;
         }
 
-        return WaitForAsync(signal, limit, time, cancellationToken);
+        return WaitForAsync(signal, limit, timeouts, cancellationToken);
     }
 
     /// <summary>Ends the loop's wait, although there is no work.</summary>
@@ -255,7 +262,7 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
 
             if (_submissions.Count == 0 && _confirmations.Count == 0 && _closed is null)
             {
-                _signal = NewSignal();
+                _isSignalled = false;
             }
         }
 
@@ -299,21 +306,27 @@ internal sealed class Mailbox(int maxCommands, Action onAnswered)
         }
     }
 
-    private static async ValueTask WaitForAsync(Task signal, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
+    // A timeout is normal: the loop must then expire a pending transaction, or write the commands that it has delayed.
+    private static async ValueTask WaitForAsync(
+        TaskCompletionSource signal, TimeSpan limit, TimeoutQueue timeouts, CancellationToken cancellationToken)
     {
-        try
+        cancellationToken.ThrowIfCancellationRequested();
+        if (limit == TimeSpan.Zero)
         {
-            await signal.WaitAsync(limit, time, cancellationToken);
+            return;
         }
-        catch (TimeoutException)
-        {
-            // A timeout is normal: the loop must now expire a pending transaction, or write the commands that it has delayed.
-        }
+
+        using var timeout = timeouts.Start(limit, static signal => ((TaskCompletionSource)signal).TrySetResult(), signal);
+        using var stop = cancellationToken.UnsafeRegister(
+            static (signal, token) => ((TaskCompletionSource)signal!).TrySetCanceled(token), signal);
+        await signal.Task;
     }
 
     private void Signal(bool isUrgent)
     {
-        _signal.TrySetResult();
+        _isSignalled = true;
+        _signal?.TrySetResult();
+        _signal = null;
         if (isUrgent)
         {
             _urgent?.TrySetResult();

@@ -90,4 +90,4 @@ internal interface IShardRole
 /// <summary>The parts of a shard that it shares with its role.</summary>
 internal sealed record ShardParts(
     ShardIdentity Identity, ShardPorts Ports, ShardOptions Options, ILogger Log, ShardLife Life, Mailbox Mailbox, ShardAcceptors Acceptors,
-    ShardChain Chain, ChosenBlocks Blocks, EarlierTransactions Earlier, ShardReads Reads);
+    ShardChain Chain, ChosenBlocks Blocks, EarlierTransactions Earlier, ShardReads Reads, TimeoutQueue Timeouts);

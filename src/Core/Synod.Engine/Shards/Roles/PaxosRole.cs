@@ -34,6 +34,10 @@ internal sealed partial class PaxosRole(LoadedShard shard, ShardParts parts, Sha
     private readonly ChosenBlocks _blocks = parts.Blocks;
     private readonly EarlierTransactions _earlier = parts.Earlier;
     private readonly ShardReads _reads = parts.Reads;
+    private readonly TimeoutQueue _timeouts = parts.Timeouts;
+    private readonly TimeoutQueue _riderTimeouts =
+        parts.Ports.CommitDelayTime is { } other && other != parts.Ports.Time ? new TimeoutQueue(other) : parts.Timeouts;
+
     private readonly ShardProposer _proposer = proposer;
     private readonly ShardPauses _pauses = pauses;
     private readonly LeaderClock _clock = new(shard.Key, parts.Chain, parts.Ports.Clock, parts.Log);
@@ -351,11 +355,11 @@ internal sealed partial class PaxosRole(LoadedShard shard, ShardParts parts, Sha
 
     private async ValueTask WaitAsync(CancellationToken cancellationToken)
     {
-        await _mailbox.WaitAsync(UntilNextExpiry(), _ports.Time, cancellationToken);
+        await _mailbox.WaitAsync(UntilNextExpiry(), _timeouts, cancellationToken);
         if (_mailbox.HasOnlyRiders)
         {
             var limit = TimeSpan.FromTicks(Math.Min(UntilNextExpiry().Ticks, MaxRiderWait.Ticks));
-            await _mailbox.WaitForUrgentAsync(limit, _ports.CommitDelayTime ?? _ports.Time, cancellationToken);
+            await _mailbox.WaitForUrgentAsync(limit, _riderTimeouts, cancellationToken);
         }
 
         if (_mailbox.Waiting < _options.ManyCommands)

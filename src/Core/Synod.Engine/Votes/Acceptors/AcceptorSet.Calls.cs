@@ -16,6 +16,9 @@ internal sealed partial class AcceptorSet
     /// </summary>
     internal AcceptorPresence? Presence { get; init; }
 
+    /// <summary>Runs the timeouts of the requests. A shard gives all its sets the same one.</summary>
+    internal TimeoutQueue TimeoutQueue { get; init; } = new(time);
+
     private Call<T> AskAll<T>(
         Func<IAcceptor, CancellationToken, ValueTask<T>> ask, CancellationToken cancellationToken, SlotRequest? request = null)
         where T : class =>
@@ -103,8 +106,9 @@ internal sealed partial class AcceptorSet
         T? answer = null;
 
         // One token source serves both the timeout and the caller's cancellation. A linked source would be one more allocation for each
-        // block and acceptor.
-        using var limit = new CancellationTokenSource(timeout, time);
+        // block and acceptor. It is not disposed of, since it has no timer, and the timeout may expire just as the response arrives.
+        var limit = new CancellationTokenSource();
+        using var late = TimeoutQueue.Start(timeout, static limit => ((CancellationTokenSource)limit).Cancel(), limit);
         using var caller = cancellationToken.UnsafeRegister(static limit => ((CancellationTokenSource)limit!).Cancel(), limit);
         Requests?.Begin();
         try

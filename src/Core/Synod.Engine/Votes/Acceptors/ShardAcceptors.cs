@@ -37,6 +37,9 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
     /// <inheritdoc cref="AcceptorSet.Verified"/>
     public VerifiedVotes Verified { get; } = new();
 
+    /// <inheritdoc cref="AcceptorSet.TimeoutQueue"/>
+    public TimeoutQueue TimeoutQueue { get; init; } = new(time);
+
     /// <inheritdoc cref="AcceptorSet.YieldsAtOnce"/>
     public bool YieldsAtOnce { get; init; }
 
@@ -196,6 +199,7 @@ internal sealed class ShardAcceptors(ShardKey chain, IStoreAcceptors store, Time
                     Verified = Verified,
                     YieldsAtOnce = YieldsAtOnce,
                     Requests = Requests,
+                    TimeoutQueue = TimeoutQueue,
                     Presence = store.Presence,
                 };
         }
