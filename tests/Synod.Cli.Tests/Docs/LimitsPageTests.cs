@@ -29,10 +29,16 @@ public sealed partial class LimitsPageTests
             var path = figure.Groups["name"].Value.Split('.');
             var type = Assert.Single(types[path[0]], type => type.GetMember(path[1], Any).Length > 0);
 
-            // The budgets of a heap of 100 bytes are their percentages.
-            object? example = type == typeof(HeapPlan) ? new HeapPlan(100) : null;
+            // The budgets of a heap of 10,000 bytes are hundredths of a percent.
+            object? example = type == typeof(HeapPlan) ? new HeapPlan(10_000) : null;
             var value = path.Skip(2).Aggregate(Read(type, path[1], example), (owner, name) => Read(owner.GetType(), name, owner));
-            var unit = figure.Groups["unit"].Value switch { "KiB" => 1 << 10, "MiB" => 1 << 20, "days" => 86_400, _ => 1 };
+            var unit = figure.Groups["unit"].Value switch
+            {
+                "KiB" => 1 << 10,
+                "MiB" => 1 << 20,
+                "days" => 86_400,
+                _ => example is null ? 1 : 100,
+            };
             Assert.Equal(
                 value is TimeSpan time ? time.TotalSeconds : Convert.ToDouble(value, CultureInfo.InvariantCulture),
                 unit * double.Parse(figure.Groups["number"].Value, CultureInfo.InvariantCulture));
@@ -58,7 +64,7 @@ public sealed partial class LimitsPageTests
         ? property.GetValue(property.GetMethod!.IsStatic ? null : owner ?? Activator.CreateInstance(type))!
         : type.GetField(name, Any)!.GetValue(owner)!;
 
-    [GeneratedRegex(@"(?<number>\d[\d,]*)( (?<unit>KiB|MiB|s|days)|%)?(<!-- (?<name>\S+) -->)?")]
+    [GeneratedRegex(@"(?<number>\d[\d,]*(\.\d+)?)( (?<unit>KiB|MiB|s|days)|%)?(<!-- (?<name>\S+) -->)?")]
     private static partial Regex Figure();
 
     [GeneratedRegex("`.*?`")]

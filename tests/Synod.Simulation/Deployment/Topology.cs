@@ -55,6 +55,7 @@ public sealed record Topology(
                 ManyCommands = random.Between(1, 3),
                 CatchUpSlots = random.Between(1, 8),
                 CatchUpBytes = 1,
+                BlocksBeforeHolding = 1,
                 HoldTimeout = TimeSpan.FromMilliseconds(random.Between(100, 4000)),
                 MaxWaitingCommands = random.Chance(0.2) ? random.Between(1, 8) : 1000,
 

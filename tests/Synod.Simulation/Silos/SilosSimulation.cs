@@ -35,6 +35,7 @@ internal sealed partial class SilosSimulation
         {
             SleepAfter = _random.Chance(0.8) ? TimeSpan.FromSeconds(_random.Pick([2, 10, 70])) : null,
             SnapshotEveryEntries = _random.Between(2, 20),
+            BlocksBeforeHolding = 1,
             DeletionGrace = TimeSpan.Zero,
             WhenDeposed = WhenDeposed.Recover,
         };

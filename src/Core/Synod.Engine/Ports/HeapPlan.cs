@@ -2,7 +2,7 @@ namespace Synod.Engine.Ports;
 
 /// <summary>
 /// Divides a process's heap into memory budgets, one for each purpose (docs/reference/limits.md, "Memory"). Even if all budgets are used up
-/// at once, more than an eighth of the heap is left for the garbage collector.
+/// at once, an eighth of the heap is left for the garbage collector.
 /// </summary>
 /// <param name="Heap">The heap's maximum size in bytes.</param>
 public readonly record struct HeapPlan(long Heap)
@@ -53,6 +53,9 @@ public readonly record struct HeapPlan(long Heap)
 
     /// <summary>The bytes for blocks that this silo, as a standby, has received from the shards' leaders.</summary>
     public long PushedBlocks => Percent(1);
+
+    /// <summary>The bytes for small blocks whose index appends are held back, to be written in groups.</summary>
+    public long HeldAppends => Heap / 400;
 
     /// <summary>
     /// The bytes for large request and response bodies. They are allocated outside the heap. A container has room for them there, since its

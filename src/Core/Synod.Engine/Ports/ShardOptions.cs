@@ -107,6 +107,12 @@ public sealed record ShardOptions : EngineOptions
     /// </summary>
     internal int MaxLonePayments { get; init; } = 8;
 
+    /// <summary>
+    /// A leader indexes this many small blocks at once before it holds appends back for groups: after its start, and after a read or the
+    /// time limit has ended a group.
+    /// </summary>
+    internal int BlocksBeforeHolding { get; init; } = 16;
+
     /// <summary>The maximum size of the process's heap, in bytes.</summary>
     internal long Heap { get; init; } = HeapPlan.OfProcess.Heap;
 

@@ -100,6 +100,9 @@ public sealed record ShardPorts(
     /// </summary>
     internal ByteQuota PushedBlocks { get; init; } = new(HeapPlan.OfProcess.PushedBlocks);
 
+    /// <summary>Limits the memory for blocks whose index appends are held back. A host gives all its shards the same instance.</summary>
+    internal ByteQuota HeldAppends { get; init; } = new(HeapPlan.OfProcess.HeldAppends);
+
     /// <summary>
     /// Creates the counter through which a shard reports the size of its state to <see cref="Memory"/>; null if there is no such limit.
     /// </summary>

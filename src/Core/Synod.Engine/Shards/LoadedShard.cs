@@ -310,6 +310,7 @@ internal sealed partial class LoadedShard : IShard, ILeadership
             return new ReplicaRole(this, parts);
         }
 
+        _chain.Index.Appends.Groups = new AppendGroups(parts.Timeouts, _ports.HeldAppends, _options.BlocksBeforeHolding);
         return new PaxosRole(this, parts, proposer, pauses);
     }
 

@@ -8,6 +8,7 @@ namespace Synod.Engine.Shards;
 /// index, which may be the loop. If it fails again, that user gets the exception.
 /// A write that runs out of memory is never retried: it is noted in <paramref name="shortage"/>, and all later calls fail.
 /// A catch-up collects its small blocks in a batch, which is appended when it is full, or when any later call needs it.
+/// A leader may hold small blocks back in a group (<see cref="AppendGroups"/>), which counts as one append.
 /// </remarks>
 internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShortage shortage)
 {
@@ -26,15 +27,27 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
     // Guarded by _lock: the batch that is still being collected. Its blocks follow those of _appends.
     private Batch? _batch;
 
+    // Guarded by _lock: the last of _appends while it is held back and takes more blocks. There is never both a group and a batch.
+    private Append? _group;
+
     // Guarded by _lock.
     private bool _hasReservedRoom;
+
+    /// <summary>Decides which blocks are held back; null to hold none. A leader sets it once, before its first block.</summary>
+    public AppendGroups? Groups { get; set; }
 
     /// <summary>Appends a block in the background, after the earlier ones.</summary>
     /// <param name="draft">The block.</param>
     /// <param name="append">Appends it to the index; it is called again after it failed.</param>
+    /// <param name="mayHold">True if the append may wait for later blocks.</param>
     /// <exception cref="StoreException">An earlier block could not be written. Nothing was begun.</exception>
-    public async ValueTask AddAsync(BlockDraft draft, Func<Task> append)
+    public async ValueTask AddAsync(BlockDraft draft, Func<Task> append, bool mayHold)
     {
+        if (TryAddToGroup(draft, append, mayHold))
+        {
+            return;
+        }
+
         try
         {
             await DrainAsync(atMost: MaxAppends - 1);
@@ -42,12 +55,14 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         catch (StoreException e) when (e is not CorruptRecordException && HasReservedRoom())
         {
             // The next reservation reports the failure, before its block is proposed.
+            mayHold = false;
         }
 
         lock (_lock)
         {
             _hasReservedRoom = false;
-            Begin(new Append(draft, append));
+            var next = new Append(draft, append);
+            Begin(next, isHeld: mayHold && TryHold(next, draft));
         }
     }
 
@@ -70,6 +85,7 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         await DrainAsync(atMost: MaxAppends);
         lock (_lock)
         {
+            ReleaseGroup(isEarly: false);
             _batch = new Batch(cancellationToken);
             _batch.Add(block, bytes);
         }
@@ -97,9 +113,17 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
     {
         lock (_lock)
         {
-            return _appends.Count > 0 && _batch is null && _appends.TrueForAll(append => append.Draft is not null)
-                ? new UnindexedBlocks([.. _appends.Select(append => append.Draft!)])
-                : null;
+            var drafts = PendingDrafts();
+            return drafts.Count > 0 && _batch is null && !drafts.Contains(null) ? new UnindexedBlocks(drafts!) : null;
+        }
+    }
+
+    /// <summary>Begins to write the blocks that are held back.</summary>
+    public void Flush()
+    {
+        lock (_lock)
+        {
+            ReleaseGroup(isEarly: true);
         }
     }
 
@@ -110,7 +134,7 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
     /// <summary>Like <see cref="DrainAsync()"/>, but only if a pending block may matter to the caller.</summary>
     public ValueTask DrainIfAnyAsync(Predicate<BlockDraft> matters)
     {
-        BlockDraft?[] drafts;
+        List<BlockDraft?> drafts;
         lock (_lock)
         {
             BeginBatch();
@@ -119,10 +143,10 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
                 return default;
             }
 
-            drafts = [.. _appends.Select(append => append.Draft)];
+            drafts = PendingDrafts();
         }
 
-        return Array.Exists(drafts, draft => draft is null || matters(draft)) ? DrainAsync() : default;
+        return drafts.Exists(draft => draft is null || matters(draft)) ? DrainAsync() : default;
     }
 
     /// <summary>Waits until all writes have ended, and ignores their failures.</summary>
@@ -131,6 +155,7 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         Task? running;
         lock (_lock)
         {
+            ReleaseGroup(isEarly: true);
             BeginBatch();
             running = _appends.Count > 0 ? _appends[^1].Running : null;
         }
@@ -148,6 +173,8 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
     {
         lock (_lock)
         {
+            _appends.ForEach(FreeMemory);
+
             // After running out of memory, discard the failed appends. Their blocks refer to the shard's state, and would keep that state
             // in memory.
             if (shortage.Cause is not null)
@@ -155,6 +182,64 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
                 _appends.Clear();
             }
         }
+    }
+
+    // A block that may not be held joins the group too, and ends it. So the group needs no further room in the queue.
+    private bool TryAddToGroup(BlockDraft draft, Func<Task> append, bool mayHold)
+    {
+        lock (_lock)
+        {
+            if (_group is not { } group)
+            {
+                return false;
+            }
+
+            _hasReservedRoom = false;
+            group.Add(draft, append);
+            if (!mayHold || group.Drafts.Count == AppendGroups.MaxBlocks || !TryHold(group, draft))
+            {
+                ReleaseGroup(isEarly: false);
+            }
+
+            return true;
+        }
+    }
+
+    private bool TryHold(Append append, BlockDraft draft)
+    {
+        var bytes = Groups?.TryHold(draft) ?? 0;
+        append.HeldBytes += bytes;
+        return bytes > 0;
+    }
+
+    private void ReleaseGroup(bool isEarly)
+    {
+        if (_group is { } group)
+        {
+            _group = null;
+            Groups!.EndGroup(isEarly);
+            group.Released!.SetResult();
+        }
+    }
+
+    private void FreeMemory(Append append)
+    {
+        if (append.HeldBytes > 0)
+        {
+            Groups!.Free(append.HeldBytes);
+            append.HeldBytes = 0;
+        }
+    }
+
+    private List<BlockDraft?> PendingDrafts()
+    {
+        var drafts = new List<BlockDraft?>();
+        foreach (var append in _appends)
+        {
+            drafts.AddRange(append.Drafts);
+        }
+
+        return drafts;
     }
 
     private bool HasReservedRoom()
@@ -185,6 +270,13 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         {
             RetryFailed();
             BeginBatch();
+
+            // A group is the last append, so no other wait depends on it.
+            if (atMost == 0)
+            {
+                ReleaseGroup(isEarly: true);
+            }
+
             return _appends.Count > atMost ? _appends[^(atMost + 1)].Running : Task.CompletedTask;
         }
     }
@@ -193,17 +285,24 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
     {
         if (_batch is { } batch)
         {
-            Begin(new Append(null, async () => await index.AppendManyAsync(shard, batch.Blocks, batch.Cancellation)));
+            Begin(new Append(null, async () => await index.AppendManyAsync(shard, batch.Blocks, batch.Cancellation)), isHeld: false);
             _batch = null;
         }
     }
 
-    private void Begin(Append append)
+    private void Begin(Append append, bool isHeld)
     {
         var before = _appends.Count > 0 ? _appends[^1].Running : Task.CompletedTask;
         _appends.Add(append);
         try
         {
+            if (isHeld)
+            {
+                append.Released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _group = append;
+                Groups!.BeginGroup(this);
+            }
+
             append.Running = RunAsync(append, before);
         }
         catch (OutOfMemoryException e)
@@ -234,7 +333,12 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
 
     private async Task RunAsync(Append append, Task before)
     {
-        // Yields first, since the caller holds the lock.
+        if (append.Released is { } released)
+        {
+            await released.Task;
+        }
+
+        // Always yields, since the caller holds the lock.
         await Task.Yield();
         if (TaskScheduler.Current != TaskScheduler.Default)
         {
@@ -247,7 +351,7 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         shortage.ThrowIfNoted();
         try
         {
-            await append.Run();
+            await append.WriteAsync();
         }
         catch (Exception e) when (MemoryShortage.HasCaused(e))
         {
@@ -263,6 +367,7 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         lock (_lock)
         {
             _appends.Remove(append);
+            FreeMemory(append);
         }
     }
 
@@ -281,13 +386,36 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
         }
     }
 
-    private sealed class Append(BlockDraft? draft, Func<Task> run)
+    /// <summary>The write of one block, of a group, or of a batch.</summary>
+    private sealed class Append(BlockDraft? firstDraft, Func<Task> firstWrite)
     {
-        /// <summary>The block that is appended; null if this appends a batch of blocks. Every read waits for a batch.</summary>
-        public BlockDraft? Draft => draft;
+        private readonly List<Func<Task>> _writes = [firstWrite];
+        private int _written;
 
-        public Func<Task> Run => run;
+        /// <summary>The blocks that are appended. A batch has a single null instead, and every read waits for it.</summary>
+        public List<BlockDraft?> Drafts { get; } = [firstDraft];
+
+        /// <summary>Completes when a group takes no more blocks; null if this append was never held back.</summary>
+        public TaskCompletionSource? Released { get; set; }
+
+        /// <summary>The bytes that it has taken from the budget for held blocks.</summary>
+        public long HeldBytes { get; set; }
 
         public Task Running { get; set; } = Task.CompletedTask;
+
+        public void Add(BlockDraft draft, Func<Task> write)
+        {
+            Drafts.Add(draft);
+            _writes.Add(write);
+        }
+
+        /// <summary>Writes the blocks. After a failure, the next call continues with the block that failed.</summary>
+        public async ValueTask WriteAsync()
+        {
+            for (; _written < _writes.Count; _written++)
+            {
+                await _writes[_written]();
+            }
+        }
     }
 }

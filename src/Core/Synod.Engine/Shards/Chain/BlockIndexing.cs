@@ -47,7 +47,7 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
 
         // Read replicas and consortium members cannot sign a block later, so they store every checkpoint.
         var isOptional = decisionOf is null && KeptCheckpoints.IsOptional(draft);
-        var isDeferred = isOptional && next is null && KeptCheckpoints.MayWait(draft) && CanSignLater(draft.Signers.Newest!);
+        var isDeferred = next is null && MayDeferSigning(draft);
         var isCoveredByNext = isOptional && next is { } bytes && KeptCheckpoints.KeepsSigner(bytes);
         var checkpoint = "";
         if (!isCoveredByNext && hasRow)
@@ -69,6 +69,10 @@ internal sealed class BlockIndexing(ShardKey shard, IShardIndex index, ICheckpoi
             SignLater = isDeferred ? SigningOf(header, draft.Signers.Newest!) : null,
         };
     }
+
+    /// <summary>True if the newest block need not be signed until a reader asks for its checkpoint.</summary>
+    public bool MayDeferSigning(BlockDraft draft) =>
+        decisionOf is null && KeptCheckpoints.IsOptional(draft) && KeptCheckpoints.MayWait(draft) && CanSignLater(draft.Signers.Newest!);
 
     /// <summary>Signs and stores the checkpoint of a block that was appended to the index without one.</summary>
     /// <exception cref="StoreException">The checkpoint may or may not have been stored.</exception>

@@ -513,7 +513,12 @@ internal sealed partial class ShardChain(
         var hasRow = draft.Height <= _newestRow;
         var previous = _state.Head;
         var previousSigner = _state.Signers.Newest;
-        return Index.Appends.AddAsync(draft, async () =>
+
+        // A block that is signed now must not wait. Nor must one that refers to earlier transactions, which its draft keeps in memory.
+        var mayHold = lookUp is { Count: 0 } && _indexing.MayDeferSigning(draft);
+        return Index.Appends.AddAsync(draft, AppendAsync, mayHold);
+
+        async Task AppendAsync()
         {
             // The signing key or the log's name changes with this block, so store the previous block's checkpoint now. The old key may be
             // discarded later, and that checkpoint then proves all blocks under the old key.
@@ -525,7 +530,7 @@ internal sealed partial class ShardChain(
             var block = await _indexing.RecordsOfAsync(draft, lookUp, next, hasRow, cancellationToken);
             await index.AppendAsync(shard, block, cancellationToken);
             Index.Recent.Add(draft.Block, block.Row.Checkpoint, erasures);
-        });
+        }
     }
 
     private void WakeReaders()
