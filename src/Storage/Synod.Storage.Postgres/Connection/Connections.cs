@@ -4,11 +4,16 @@ using Npgsql;
 namespace Synod.Storage.Postgres;
 
 /// <summary>SQL, and the values of $1, $2 and so on.</summary>
-internal sealed record Statement(string Sql, params object[] Values);
+internal sealed record Statement(string Sql, params object[] Values)
+{
+    /// <summary>True if it is worth preparing. A request is prepared if all its statements are, and its connection allows it.</summary>
+    public bool IsFrequent { get; init; }
+}
 
-/// <summary>Sends requests to one address. Each is one round trip and one transaction, and leaves no state in its connection.</summary>
+/// <summary>Sends requests to one address. Each is one transaction, and leaves no state but <see cref="PreparedStatements"/>.</summary>
 internal abstract class Connections(string name)
 {
+    private readonly PreparedStatements _prepared = new();
     private volatile bool _isWarm;
 
     /// <summary>The host and its port.</summary>
@@ -24,11 +29,12 @@ internal abstract class Connections(string name)
     /// <exception cref="RequestException">The request has failed, or its outcome is unknown.</exception>
     public async Task<List<object[]>> SendAsync(TimeSpan patience, params Statement[] statements)
     {
+        var isFrequent = Array.TrueForAll(statements, statement => statement.IsFrequent);
         var taking = TakeAsync();
         try
         {
             // The first request also compiles the driver, and a command does not repeat it.
-            return await RunAsync(taking, statements).WaitAsync(_isWarm ? patience : 3 * patience).ConfigureAwait(false);
+            return await RunAsync(taking, statements, isFrequent).WaitAsync(_isWarm ? patience : 3 * patience).ConfigureAwait(false);
         }
         catch (TimeoutException) when (!taking.IsCompleted)
         {
@@ -67,14 +73,15 @@ internal abstract class Connections(string name)
     protected abstract RequestException Abandon(Task<NpgsqlConnection> taking);
 
     // It has no token and no timeout: a cancelled wait for a synchronous replica reports a commit that the replica lacks.
-    private async Task<List<object[]>> RunAsync(Task<NpgsqlConnection> taking, Statement[] statements)
+    private async Task<List<object[]>> RunAsync(Task<NpgsqlConnection> taking, Statement[] statements, bool isFrequent)
     {
         var connection = await taking.ConfigureAwait(false);
         var isCancelled = false;
         connection.Notice += OnNotice;
         try
         {
-            var rows = await ReadAllAsync(connection, statements).ConfigureAwait(false);
+            var reading = isFrequent ? ReadFrequentAsync(connection, statements) : ReadAllAsync(connection, statements, prepares: false);
+            var rows = await reading.ConfigureAwait(false);
             return isCancelled
                 ? throw new RequestException(FailureKind.Outage, "the wait for its synchronous replica was cancelled.")
                 : rows;
@@ -89,8 +96,21 @@ internal abstract class Connections(string name)
         void OnNotice(object sender, NpgsqlNoticeEventArgs sent) => isCancelled |= sent.Notice.Routine == "SyncRepWaitForLSN";
     }
 
+    // A connection's first such request also asks for the server's process, which thus costs no round trip.
+    private async Task<List<object[]>> ReadFrequentAsync(NpgsqlConnection connection, Statement[] statements)
+    {
+        if (_prepared.AreSafeOn(connection) is { } areSafe)
+        {
+            return await ReadAllAsync(connection, statements, prepares: areSafe).ConfigureAwait(false);
+        }
+
+        var rows = await ReadAllAsync(connection, [.. statements, PreparedStatements.ReadProcess], prepares: false).ConfigureAwait(false);
+        _prepared.NoteProcess(connection, rows[^1]);
+        return rows[..^1];
+    }
+
     // The rows may precede the commit. Only the end of the response proves it.
-    private static async Task<List<object[]>> ReadAllAsync(NpgsqlConnection connection, Statement[] statements)
+    private static async Task<List<object[]>> ReadAllAsync(NpgsqlConnection connection, Statement[] statements, bool prepares)
     {
         using var batch = new NpgsqlBatch(connection) { Timeout = 0 };
         foreach (var statement in statements)
@@ -98,6 +118,12 @@ internal abstract class Connections(string name)
             var command = new NpgsqlBatchCommand(statement.Sql);
             command.Parameters.AddRange(Array.ConvertAll(statement.Values, value => new NpgsqlParameter { Value = value }));
             batch.BatchCommands.Add(command);
+        }
+
+        if (prepares)
+        {
+            // Npgsql remembers the statements of each connection, so only the first call sends anything.
+            await batch.PrepareAsync().ConfigureAwait(false);
         }
 
         // Otherwise Npgsql reads a large row into a buffer of up to twice its size, which each connection of the pool then keeps.

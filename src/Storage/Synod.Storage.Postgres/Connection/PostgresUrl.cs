@@ -114,7 +114,7 @@ public sealed partial class PostgresUrl
     public override string ToString() =>
         $"postgres://{Servers}/{Settings.Database ?? Settings.Username}{(Schema is null or DefaultSchema ? "" : "?schema=" + Schema)}";
 
-    /// <summary>Begins a data source for single statements, which keep no state in their connections.</summary>
+    /// <summary>Begins a data source for single statements, which need no reset of their connections.</summary>
     internal NpgsqlSlimDataSourceBuilder CreateSourceBuilder()
     {
         var builder = new NpgsqlSlimDataSourceBuilder(Settings.ConnectionString) { Name = ToString() };

@@ -31,7 +31,8 @@ internal sealed record RememberedCommit(string Address, long Born, Commit Commit
 internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] remembered, int groupsPerId = 256)
 {
     // A plan that was made while the table was small would scan the versions of all ids. A forbidden scan of 'guard' would start the JIT.
-    private static readonly Statement UseKeys = new("select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)");
+    private static readonly Statement UseKeys =
+        new("select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)") { IsFrequent = true };
 
     private readonly string _cast = "select * from " + Cast(schema, $"'{schema}.vote'::regclass");
     private volatile Commit _known = new(IdOf(process, 0), 0);
@@ -91,7 +92,7 @@ internal sealed class WriterRow(string schema, Guid process, RememberedCommit[] 
             _known.Writer, _known.Number, ++_sent, isLossless ?? (object)DBNull.Value, isBeat, All(one => one.Acceptor),
             All(one => one.Chain), All(one => one.Slot), All(one => one.Old), All(one => one.New), All(one => one.Record),
         ];
-        var cast = _known.Number == 0 ? CastIfWhole(values) : new Statement(_cast, values);
+        var cast = _known.Number == 0 ? CastIfWhole(values) : new Statement(_cast, values) { IsFrequent = true };
         _isMoving = _groups == groupsPerId;
         if (!_isMoving)
         {
