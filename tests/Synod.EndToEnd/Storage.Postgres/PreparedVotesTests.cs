@@ -43,6 +43,20 @@ public sealed class PreparedVotesTests(SharedPostgres postgres)
         Assert.Equal(Verdicts.Explain("copied").Message, refusal.Message);
     }
 
+    [FactIf(Has.Postgres)]
+    public async Task Frequent_requests_stay_on_one_connection_and_others_use_all_in_turn()
+    {
+        await using var pool = new ConnectionPool(PostgresUrl.Parse(postgres.Server.Url), null);
+        var other = PreparedStatements.ReadProcess;
+        var frequent = other with { IsFrequent = true };
+        await Eventually.TrueAsync(async () => (await Task.WhenAll(ProcessOfAsync(other), ProcessOfAsync(other))).Distinct().Count() == 2);
+
+        Assert.NotEqual(await ProcessOfAsync(other), await ProcessOfAsync(other));
+        Assert.Equal(await ProcessOfAsync(frequent), await ProcessOfAsync(frequent));
+
+        async Task<int> ProcessOfAsync(Statement query) => (int)Assert.Single(await pool.SendAsync(Timeouts.Database, query))[0];
+    }
+
     // Both clients share one server process, on which the names of their prepared statements would collide.
     [FactIf(Has.PgBouncer)]
     public async Task Behind_PgBouncer_in_transaction_mode_votes_are_not_prepared()

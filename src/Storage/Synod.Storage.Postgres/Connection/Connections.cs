@@ -30,7 +30,7 @@ internal abstract class Connections(string name)
     public async Task<List<object[]>> SendAsync(TimeSpan patience, params Statement[] statements)
     {
         var isFrequent = Array.TrueForAll(statements, statement => statement.IsFrequent);
-        var taking = TakeAsync();
+        var taking = TakeAsync(prefersWarm: isFrequent);
         try
         {
             // The first request also compiles the driver, and a command does not repeat it.
@@ -62,7 +62,11 @@ internal abstract class Connections(string name)
     /// <summary>Closes the idle connections now, and the others when their requests end.</summary>
     public abstract void Drop();
 
-    protected abstract Task<NpgsqlConnection> TakeAsync();
+    /// <param name="prefersWarm">
+    /// True for the idle connection that was used last, whose server process is still in the CPU's caches. False for the one that was idle
+    /// longest, so that the other requests keep all connections from reaching an idle timeout.
+    /// </param>
+    protected abstract Task<NpgsqlConnection> TakeAsync(bool prefersWarm);
 
     protected abstract void Return(NpgsqlConnection connection);
 

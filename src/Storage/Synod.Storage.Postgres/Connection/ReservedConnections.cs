@@ -19,10 +19,10 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
 
     private readonly Lock _lock = new();
 
-    // Guarded by _lock. The held connections are idle or in use.
+    // Guarded by _lock. The held connections are idle or in use. The idle ones are in the order of their return.
     private readonly HashSet<NpgsqlConnection> _held = [];
     private readonly HashSet<NpgsqlConnection> _overdue = [];
-    private readonly Queue<NpgsqlConnection> _idle = [];
+    private readonly List<NpgsqlConnection> _idle = [];
     private readonly List<TaskCompletionSource<NpgsqlConnection>> _waiting = [];
     private int _opening;
     private int _reserve = reserve;
@@ -83,14 +83,16 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     }
 
     // Without an idle connection, a request gets the first that is returned or opened.
-    protected override Task<NpgsqlConnection> TakeAsync()
+    protected override Task<NpgsqlConnection> TakeAsync(bool prefersWarm)
     {
         lock (_lock)
         {
             // Only a new connection shows that a refusal has ended.
             var missing = Math.Max(_reserve - _held.Count, Refusal is null ? 0 : 1) - _opening;
-            if (_idle.TryDequeue(out var connection))
+            if (_idle.Count > 0)
             {
+                var connection = prefersWarm ? _idle[^1] : _idle[0];
+                _idle.Remove(connection);
                 Open(missing);
                 return Task.FromResult(connection);
             }
@@ -125,7 +127,7 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
             }
             else if (_held.Count <= _maxKept)
             {
-                _idle.Enqueue(connection);
+                _idle.Add(connection);
             }
             else
             {
@@ -160,11 +162,8 @@ internal class ReservedConnections(NpgsqlDataSource source, string name, int res
     {
         _held.Clear();
         _overdue.Clear();
-        while (_idle.TryDequeue(out var connection))
-        {
-            connection.Dispose();
-        }
-
+        _idle.ForEach(connection => connection.Dispose());
+        _idle.Clear();
         Open(Math.Max(_reserve, _waiting.Count));
     }
 
