@@ -97,7 +97,7 @@ public class ReadOnlyShardTests
     {
         await using var machine = new Machine();
         var server = await machine.StartWithBankAsync();
-        await server.RunAsync(Bank, new FindTransaction(TransactionId.Parse("paid")), default);
+        await Simulated.RunUntilIdleAsync();
         machine.Index.BeforeAppend = () => throw Full;
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("paid", "world", "a", 5)));
         await FillAsync(server, machine.Stores);

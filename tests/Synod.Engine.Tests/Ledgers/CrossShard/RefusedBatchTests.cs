@@ -137,6 +137,9 @@ public class RefusedBatchTests
         if (!arrives)
         {
             await bank.Shards[2].SubmitAsync([new AbortTransaction(wage.Id, 1)], default, default);
+
+            // The wage's second attempt would bring the money after all.
+            await batch;
         }
 
         go.SetResult();
