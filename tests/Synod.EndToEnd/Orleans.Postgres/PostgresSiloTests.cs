@@ -40,8 +40,9 @@ public class PostgresSiloTests
         // As in version 2.0.
         void WithSlotGrains(SynodSiloOptions options) => options.UseStore(async (own, port, stop) =>
         {
-            var location = new PostgresLocation([server.Url], scratch["signing.key"]);
-            return new SlotGrainsOver(await PostgresSiloStore.OpenAsync(location, own, port, vaults: null, stop));
+            var plain = new SynodSiloOptions { Data = own.Data };
+            plain.UsePostgres(server.Url, scratch["signing.key"]);
+            return new SlotGrainsOver(await plain.OpenAsync(port, stop));
         });
 
         async Task<InProcessTestCluster> StartAsync(string index, Action<SynodSiloOptions> useStore)
