@@ -11,19 +11,6 @@ public class TrailingIndexTests
 
     private static readonly TransactionId T = TransactionId.Parse("t");
 
-    [ThreadedFact]
-    public Task On_a_single_thread_a_payment_is_answered_before_its_block_is_indexed() =>
-        new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler).StartNew(async () =>
-        {
-            await using var machine = new Machine();
-            var server = await machine.StartWithBankAsync();
-
-            Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Pay("t", "world", "a", 1)));
-            var indexed = await machine.Index.HeightAsync(BankShard, default);
-
-            Assert.Equal(indexed + 1, (await server.FindLedgerAsync(Bank, default))!.Heads[0].Seen.Height);
-        }).Unwrap();
-
     [Fact]
     public async Task A_transaction_is_acknowledged_before_the_index_has_it_and_whoever_asks_for_it_waits()
     {

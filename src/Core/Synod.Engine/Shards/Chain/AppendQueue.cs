@@ -340,13 +340,6 @@ internal sealed class AppendQueue(ShardKey shard, IShardIndex index, MemoryShort
 
         // Always yields, since the caller holds the lock.
         await Task.Yield();
-        if (TaskScheduler.Current != TaskScheduler.Default)
-        {
-            // On a grain's scheduler, tasks run one at a time. Yield again, so that the responses to the block's callers, which are queued
-            // by now, do not wait for the block to be signed.
-            await Task.Yield();
-        }
-
         await before;
         shortage.ThrowIfNoted();
         try
