@@ -5,7 +5,7 @@ namespace Synod.SeededBugs;
 /// <summary>Synod.Ledger: changes of a grant's expiry, charges and debts.</summary>
 internal static class ChangedGrantBugs
 {
-    private const string Overlay = "Synod.Ledger.BlockOverlay";
+    private const string Rules = "Synod.Ledger.GrantRules";
     private const string Grants = "Synod.Ledger.GrantOverlay";
     private const string Decider = "Synod.Ledger.CommandDecider";
 
@@ -14,13 +14,13 @@ internal static class ChangedGrantBugs
         Of(
             "refund-ignores-the-note", "A refund brings back a spent grant with its original expiry.",
             new SourceEdit(
-                $"{Overlay}.Return", "Grants.Find(holder, change)", "Grants.StagedOf(holder).Find(Grant.Of(change)) ?? Grant.Of(change)")),
+                $"{Rules}.Return", "Grants.Find(holder, change)", "Grants.StagedOf(holder).Find(Grant.Of(change)) ?? Grant.Of(change)")),
         Of(
             "note-ends-with-its-grant", "An ended grant loses its note, so a refund revives it until its original expiry.",
             new SourceEdit("Synod.Ledger.GrantNote", "time < LatestExpiry", "time < ExpiresAt")),
         Of(
             "expired-grant-charged", "A chargeback takes permanent money for an amount that has lapsed.",
-            new SourceEdit($"{Overlay}.StageReversal", "grant.ExpiresAt <= time", "grant.ExpiresAt <= time && !mayCharge")),
+            new SourceEdit($"{Rules}.StageReversal", "grant.ExpiresAt <= Time", "grant.ExpiresAt <= Time && !mayCharge")),
         Of(
             "spent-grant-gets-no-note", "A change of a spent grant is recorded, and has no effect.",
             new SourceEdit($"{Grants}.StageExpiry", "var note =", "if (grant.IsSpent) { return; } var note =")),
@@ -28,28 +28,28 @@ internal static class ChangedGrantBugs
             "expired-grant-extended", "A late change revives a grant that has expired.",
             new(Decider, "present > Time && present != expiry", "present != expiry"),
             new(Decider, "areAllExpired && expiry > Time", "areAllExpired && moved.Count == 0"),
-            new($"{Overlay}.StageExpiry", "grant.ExpiresAt <= time ||", "")),
+            new($"{Rules}.StageExpiry", "grant.ExpiresAt <= Time ||", "")),
         Of(
             "order-ignores-a-change", "Payments draw from grants in the order of their original expiries.",
             new SourceEdit(
-                $"{Overlay}.Draw", "Grants.StagedOf(transfer.Debit).Next",
+                $"{Rules}.Draw", "Grants.StagedOf(transfer.Debit).Next",
                 "Grants.StagedOf(transfer.Debit).Where(one => !one.Left.IsZero).MinBy(one => one.OriginalExpiry)")),
         Of(
             "charge-forgotten", "A chargeback keeps no charge, so a later refund refills the grant and leaves the debt.",
             new SourceEdit(
-                $"{Overlay}.StageReversal", "Grants.ChargeOf(transfer.Debit, grant) + (transfer.Amount.Value - taken)", "UInt128.Zero")),
+                $"{Rules}.StageReversal", "Grants.ChargeOf(transfer.Debit, grant) + (transfer.Amount.Value - taken)", "UInt128.Zero")),
         Of(
             "charge-repaid-twice", "A return leaves the charge as it was, so the next one also becomes permanent money.",
-            new SourceEdit($"{Overlay}.Return", "charge - repaid", "charge")),
+            new SourceEdit($"{Rules}.Return", "charge - repaid", "charge")),
         Of(
             "charge-never-repaid", "A return refills a charged grant, and the holder keeps the debt.",
-            new SourceEdit($"{Overlay}.Return", "UInt128.Min(amount, charge)", "UInt128.Zero")),
+            new SourceEdit($"{Rules}.Return", "UInt128.Min(amount, charge)", "UInt128.Zero")),
         Of(
             "any-draw-skips-the-funds-check", "A payment that grants cover only in part passes the overdraft.",
             new SourceEdit("Synod.Ledger.StagedAccount", "Draws && !TakesPermanentMoney", "Draws")),
         Of(
             "charge-needs-no-flag", "A plain reversal charges the used part of a grant, whatever the overdraft.",
-            new SourceEdit($"{Overlay}.StageGrants", "IsPastOverdraft(entry)", "true")),
+            new SourceEdit($"{Rules}.StageTransfer", "FundsRules.IsPassedBy(entry)", "true")),
         Of(
             "snapshot-forgets-notes", "After a restart, charges and the expiries of spent grants are lost.",
             new SourceEdit("Synod.Ledger.StateCopy", "[.. state.GrantBook.Notes.CountingAt(Head.Timestamp)]", "[]")) with

@@ -97,7 +97,7 @@ internal static class CrossShardBugs
             Checker = BooksBalance,
             MaxSeeds = 200,
             Harm = "A transaction is dated into a period whose books are closed.",
-            Edits = [new("Synod.Ledger.BlockOverlay.RefusalOfDate", "date < Closing.Before ?", "date < default(Timestamp) ?")],
+            Edits = [new("Synod.Ledger.DateRules", "date < Closing.Before ?", "date < default(Timestamp) ?")],
         },
         new()
         {
@@ -159,7 +159,7 @@ internal static class CrossShardBugs
                     "if (overlay.FindAbort(entry.Id, history) is { } aborted && agreement.Attempt <= aborted.Attempt)",
                     "if (overlay.FindAbort(entry.Id, history) is { } aborted && agreement.Attempt < 0)"),
                 new(
-                    "Synod.Ledger.BlockOverlay",
+                    "Synod.Ledger.TransactionRules",
                     "if (entry.Agreement is { } agreement && agreement.Attempt <= (",
                     "if (entry.Agreement is { } agreement && -agreement.Attempt > ("),
             ],

@@ -4,19 +4,19 @@ namespace Synod.SeededBugs;
 internal static class GrantBugs
 {
     private const string Draft = "Synod.Ledger.BlockDraft";
-    private const string Overlay = "Synod.Ledger.BlockOverlay";
+    private const string Rules = "Synod.Ledger.GrantRules";
     private const string Decider = "Synod.Ledger.CommandDecider.UndoGrantChanges";
 
     // Lets a lapse move another amount than the grant's rest.
     private static readonly SourceEdit LapseMovesItsTransfer = new(
-        $"{Overlay}.StageLapse", "Amount.Zero, grant.Left)", "Amount.Zero, lapse.Transfers[0].Amount)");
+        $"{Rules}.StageLapse", "Amount.Zero, grant.Left)", "Amount.Zero, lapse.Transfers[0].Amount)");
 
     public static IReadOnlyList<SeededBug> All { get; } =
     [
         Of(
             "due-grant-drawn-in-a-backlog", "A payment draws from an expired grant whose lapse still waits.",
             new(Draft, "&& TryLapseFor(command, history)", ""),
-            new(Overlay, "Grants.FirstDueOf(transfer.Debit, time)", "Grants.FirstDueOf(transfer.Debit, default)")),
+            new(Rules, "Grants.FirstDueOf(transfer.Debit, Time)", "Grants.FirstDueOf(transfer.Debit, default)")),
         Of(
             "leg-passes-over-grants", "A payer on another shard pays with permanent money, while its allowance lapses.",
             new SourceEdit("Synod.Ledger.CommandDecider", "!prepare.IsReversal &&", "prepare.Attempt < 0 &&")),
@@ -24,18 +24,18 @@ internal static class GrantBugs
             "lapse-stops-at-the-balance", "A grant pays off its holder's debt, because only the balance lapses.",
             LapseMovesItsTransfer,
             new(
-                Overlay, "[new(holder, due.Giver, due.Left)]",
+                Rules, "[new(holder, due.Giver, due.Left)]",
                 """
                 [new(holder, due.Giver, new Amount((UInt128)System.Numerics.BigInteger.Clamp(
-                    Existing(holder).Totals.Balance(NormalSide.Credit), 1, due.Left.Value)))]
+                    block.Existing(holder).Totals.Balance(NormalSide.Credit), 1, due.Left.Value)))]
                 """)),
         Of(
             "lapse-takes-reserved-credit", "A lapse also takes the credit that a pending transaction holds.",
             LapseMovesItsTransfer,
-            new(Overlay, "[new(holder, due.Giver, due.Left)]", "[new(holder, due.Giver, new(due.Left.Value + due.Reserved.Value))]")),
+            new(Rules, "[new(holder, due.Giver, due.Left)]", "[new(holder, due.Giver, new(due.Left.Value + due.Reserved.Value))]")),
         Of(
             "late-release-becomes-permanent", "Credit that is released after its expiry stays as permanent money, and the auditor agrees.",
-            new(Overlay, "draw, released,", "draw, draw.ExpiresAt <= time ? 0 : released,"),
+            new(Rules, "draw, released,", "draw, draw.ExpiresAt <= Time ? 0 : released,"),
             new("Synod.Ledger.AuditBooks", "left: 1, reserved: -1", "left: draw.ExpiresAt <= date ? 0 : 1, reserved: -1")),
         Of(
             "late-refund-becomes-permanent", "Credit that is refunded after its expiry stays as permanent money.",
@@ -43,26 +43,26 @@ internal static class GrantBugs
                 Decider, "from < to", "from < to && (change.Kind == GrantChangeKind.Given || entry.Timestamp < change.ExpiresAt)")),
         Of(
             "giver-draws", "A grant is paid from a grant, and its lapse turns that credit into permanent money.",
-            new SourceEdit(Overlay, "&& permanent < transfer.Amount.Value", "&& permanent > transfer.Amount.Value")),
+            new SourceEdit(Rules, "&& permanent < transfer.Amount.Value", "&& permanent > transfer.Amount.Value")),
         Of(
             "grant-pays-for-a-reversal", "The reversal of a top-up counts grants among the account's funds.",
-            new SourceEdit(Overlay, "|= permanent > 0", "|= permanent > 0 && entry?.Original is null")),
+            new SourceEdit(Rules, "|= permanent > 0", "|= permanent > 0 && entry?.Original is null")),
         Of(
             "lapse-overflows-the-holder", "A holder's debits leave no room for the lapses of its grants.",
-            new SourceEdit(Overlay, "!account.FitsDebit(left)", "!account.FitsDebit(Amount.Zero)")),
+            new SourceEdit(Rules, "!account.FitsDebit(left)", "!account.FitsDebit(Amount.Zero)")),
         Of(
             "lapse-overflows-the-giver", "A giver's credits leave no room for the lapses of its grants.",
-            new SourceEdit(Overlay, "!account.FitsCredit(given)", "!account.FitsCredit(Amount.Zero)")),
+            new SourceEdit(Rules, "!account.FitsCredit(given)", "!account.FitsCredit(Amount.Zero)")),
         Of(
             "giver-closed", "An account is closed although a lapse may still credit it.",
-            new SourceEdit($"{Overlay}.RefusalOfClosing", "Grants.GivenBy(id) > 0", "Grants.GivenBy(id) == UInt128.MaxValue")),
+            new SourceEdit($"{Rules}.RefusalOfClosing", "Grants.GivenBy(id) > 0", "Grants.GivenBy(id) == UInt128.MaxValue")),
         Of(
             "refund-to-a-closed-giver", "A refund brings back a grant whose giver is closed.",
-            new SourceEdit(Overlay, "giver.Status == AccountStatus.Closed", "giver.Status == AccountStatus.Frozen")),
+            new SourceEdit(Rules, "giver.Status == AccountStatus.Closed", "giver.Status == AccountStatus.Frozen")),
         Of(
             "latest-grant-drawn-first", "A payment draws from the grant that expires last.",
             new SourceEdit(
-                $"{Overlay}.Draw", "Grants.StagedOf(transfer.Debit).Next",
+                $"{Rules}.Draw", "Grants.StagedOf(transfer.Debit).Next",
                 "Grants.StagedOf(transfer.Debit).Where(one => !one.Left.IsZero).MaxBy(one => one.ExpiresAt)")),
         Of(
             "first-draw-refunded-first", "A partial refund returns the first draw before the last one.",

@@ -10,7 +10,7 @@ internal static class LimitBugs
             new("Synod.Ledger.LimitCounter", "UInt128.Min(change.Fall, inherited)", "UInt128.Zero")),
         Of(
             "leg-passes-the-limit", "A spender passes a limit by letting another shard decide the payment.",
-            new("Synod.Ledger.BlockOverlay", "entry.Id, IsPastOverdraft(entry))", "entry.Id, true)")),
+            new("Synod.Ledger.HoldRules", "entry.Id, FundsRules.IsPassedBy(entry))", "entry.Id, true)")),
         Of(
             "freeze-stays-on-its-shard", "A frozen account's scheduled payment leaves, because another shard decides it.",
             new("Synod.Engine.LedgerShards", "change.Status is null ||", "change.Revision is not null ||")) with

@@ -89,12 +89,12 @@ internal static class RuleBugs
             Harm = "A due reservation that a closing has overtaken changes the closed period.",
             Edits =
             [
-                new("Synod.Ledger.BlockOverlay", "date < Closing.Before ? Closing.Before : date", "date"),
+                new("Synod.Ledger.ReservationRules", "date < Closing.Before ? Closing.Before : date", "date"),
                 new(
                     "Synod.Ledger.BlockOverlay",
-                    "&& RefusalOfDate(entry, date)",
+                    "&& DateRules.RefusalOf(entry, date)",
                     "&& !(entry is PendingPosted end && Pendings.TryGetOpen(end.Id, out var due) && due.PostsWhenDue)"
-                    + " && RefusalOfDate(entry, date)"),
+                    + " && DateRules.RefusalOf(entry, date)"),
             ],
         },
         new()

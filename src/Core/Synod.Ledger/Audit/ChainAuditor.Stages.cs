@@ -52,7 +52,7 @@ public sealed class AppliedBlock
         Draft = draft;
         Stage = state.Stage;
         Signers = state.Signers;
-        Limits = draft.Overlay.TouchedLimits is { } limits ? LimitsOf(state, limits.Keys) : null;
+        Limits = draft.Overlay.Limits.Touched is { } limits ? LimitsOf(state, limits.Keys) : null;
         for (var i = 0; i < draft.Effects.Count; i++)
         {
             foreach (var touched in draft.Effects[i].Accounts)

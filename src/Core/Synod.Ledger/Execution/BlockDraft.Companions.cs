@@ -13,7 +13,7 @@ public sealed partial class BlockDraft
     /// <summary>The entries around one that has just passed its trial; null if it needs none.</summary>
     private Companions? CompanionsOf(Entry entry, in Decision decision, Account[] missing, List<AccountId>? frozen)
     {
-        var limits = Overlay.StagedLimits is { NeedsEntries: true } staged ? staged : null;
+        var limits = Overlay.Limits.Staged is { NeedsEntries: true } staged ? staged : null;
         if (missing is [] && frozen is null or [] && limits is null && decision is { Release: null, Following: null })
         {
             return null;
@@ -49,7 +49,7 @@ public sealed partial class BlockDraft
         var index = NextIndex + (ulong)companions.Before.Count;
         var opening = new AccountOpened(Timestamp, account.Id, account.Asset, account.NormalSide, account.Overdraft, null);
         companions.Before.Add(opening);
-        if (Overlay.DefaultLimitsOf(opening, index) is { } limits)
+        if (Overlay.ChartRules.DefaultLimitsOf(opening, index) is { } limits)
         {
             companions.Before.Add(limits);
         }
@@ -62,7 +62,7 @@ public sealed partial class BlockDraft
         var unfreezing = new AccountChanged(
             Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, AccountStatus.Open, null)
         {
-            DebitLimits = Overlay.LimitsOf(id),
+            DebitLimits = Overlay.LimitRules.LimitsOf(id),
         };
         companions.Before.Add(unfreezing);
         companions.After.Add(unfreezing with { Revision = unfreezing.Revision + 1, Before = index, Status = AccountStatus.Frozen });

@@ -91,7 +91,7 @@ public sealed partial class BlockDraft
     }
 
     private bool TryExpireIfDue(TransactionId id) =>
-        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !Overlay.MustEnd(reservation) || TryExpire(reservation);
+        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !Overlay.FreezeRules.MustEnd(reservation) || TryExpire(reservation);
 
     private bool TryExpireOnBothSides(AccountId id) =>
         TryExpireOn(new AccountSide(id, IsDebit: true)) && TryExpireOn(new AccountSide(id, IsDebit: false));
@@ -118,7 +118,7 @@ public sealed partial class BlockDraft
     /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
     private bool TryStage(Command command, Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
     {
-        var passesLimits = ExtendedOptions.IsPastLimits(command) || Overlay.OnlyPassesThroughLimits(command, entry);
+        var passesLimits = ExtendedOptions.IsPastLimits(command) || Overlay.DebitRules.OnlyPassesThroughLimits(command, entry);
         for (var limit = 1; ; limit *= 2)
         {
             refusal = Overlay.StageOnTrial(entry, release, frozen, passesLimits, Calendar);
@@ -173,7 +173,7 @@ public sealed partial class BlockDraft
     /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>
     private DayBegun? StageNextDay()
     {
-        var day = Overlay.Ends.At(Timestamp, Calendar) is { } ends ? new DayBegun(Timestamp, ends.Day, ends.Month) : null;
+        var day = Overlay.Limits.Ends.At(Timestamp, Calendar) is { } ends ? new DayBegun(Timestamp, ends.Day, ends.Month) : null;
         return day is not null && Overlay.Stage(day) is null ? day : null;
     }
 
@@ -184,7 +184,7 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        var entry = Overlay.EndOfDue(reservation);
+        var entry = Overlay.ReservationRules.EndOfDue(reservation);
         var touched = Overlay.Grants.Touched.Length;
         Overlay.Stage(entry);
         if (!HasRoomWithLapses(entry, Metadata.None, companions: null) || !TryAppend(entry, Metadata.None, default, out _))

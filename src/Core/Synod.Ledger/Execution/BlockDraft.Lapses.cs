@@ -176,7 +176,7 @@ public sealed partial class BlockDraft
             ?? throw new InvalidOperationException($"A grant of '{holder}' is due, and the draft has no {nameof(Entropy)}.");
         Span<byte> random = stackalloc byte[16];
         entropy(random);
-        var lapse = Overlay.LapseOf(holder, due, TransactionId.Parse("lapse:" + Convert.ToHexStringLower(random)));
+        var lapse = Overlay.GrantRules.LapseOf(holder, due, TransactionId.Parse("lapse:" + Convert.ToHexStringLower(random)));
         if (Overlay.Stage(lapse) is { } refusal)
         {
             throw new InvalidOperationException($"The lapse of the grant '{due.Transaction}' is refused. {refusal.Detail}");

@@ -98,7 +98,7 @@ public sealed partial class BlockDraft
         NextIndex,
         root,
         StateDigest.After(
-            _state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants, Overlay.TouchedLimits),
+            _state.Digest, Overlay.Accounts, Overlay.Pendings.Touched, Overlay.Holds.Touched, Overlay.Grants, Overlay.Limits.Touched),
         Timestamp,
         _proposer);
 

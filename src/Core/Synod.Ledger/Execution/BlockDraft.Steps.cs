@@ -80,7 +80,7 @@ public sealed partial class BlockDraft
         if (!HasRoomFor(BlockFrame.EntryOverhead + writer.Length)
             || Overlay.MayKnow(id, idHash, history)
             || Overlay.FindAbort(id, history)?.Attempt >= attempt
-            || (date is { } given && Overlay.RefusalOfDate(given) is not null)
+            || (date is { } given && Overlay.DateRules.RefusalOf(given) is not null)
             || Overlay.Elsewhere(credit) != participant
             || !Overlay.Chart.Allows(debit, credit)
             || !Overlay.Accounts.HasAsset(fetched.Debit, asset)

@@ -142,7 +142,7 @@ public sealed partial class BlockDraft
             }
 
             if (refusal.Code == RefusalCode.DayNotBegun
-                || (refusal.Code == RefusalCode.AccountNotFound && Overlay.OpenedBy(transactions[number]) is not []))
+                || (refusal.Code == RefusalCode.AccountNotFound && Overlay.ChartRules.OpenedBy(transactions[number]) is not []))
             {
                 // Other entries must accompany it.
                 return _before is null && TryExecuteWhole(transactions[number], history, salted.Salt, out index, out other);
@@ -186,13 +186,13 @@ public sealed partial class BlockDraft
             return foreign;
         }
 
-        if (effectiveAt is { } date && Overlay.RefusalOfDate(date) is { } misdated)
+        if (effectiveAt is { } date && Overlay.DateRules.RefusalOf(date) is { } misdated)
         {
             accounts = default;
             return misdated;
         }
 
-        if (Overlay.Chart.RestrictsTransfers && Overlay.RefusalOfChart(TransfersOf(transactions, number)) is { } forbidden)
+        if (Overlay.Chart.RestrictsTransfers && Overlay.ChartRules.RefusalOf(TransfersOf(transactions, number)) is { } forbidden)
         {
             accounts = default;
             return forbidden;
@@ -208,13 +208,13 @@ public sealed partial class BlockDraft
             return refusal;
         }
 
-        if (Overlay.StagedLimits is { NeedsEntries: true })
+        if (Overlay.Limits.Staged is { NeedsEntries: true })
         {
             return LimitRefusals.WarningDue;
         }
 
         NoteStagedFeature();
-        Overlay.CommitLimits();
+        Overlay.Limits.Commit();
         accounts = Overlay.Accounts.Commit();
         return null;
     }

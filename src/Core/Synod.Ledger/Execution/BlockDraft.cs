@@ -209,7 +209,7 @@ public sealed partial class BlockDraft
         }
 
         // Entries cannot be undone. So accounts that the chart opens are only supposed, until the command is known to be accepted.
-        var missing = Overlay.OpenedBy(command);
+        var missing = Overlay.ChartRules.OpenedBy(command);
         Overlay.Accounts.Suppose(missing, Overlay.Chart.HasDebitLimits);
         var decision = new CommandDecider(Overlay, history, salt, Calendar).Decide(command);
         List<AccountId>? frozen = IsPastFreeze(command) ? [] : null;
@@ -224,12 +224,12 @@ public sealed partial class BlockDraft
         refusal ??= RefusalOfOpening(missing);
         if (refusal is null)
         {
-            entry = Overlay.WithDraws(entry);
+            entry = Overlay.GrantRules.WithDraws(entry);
         }
 
         var addedBytes = missing is [] && FitsInPlaceOf(decision.Release, entry)
             ? 0
-            : StateSize.BytesAddedBy(command, entry, missing, Overlay.BytesAddedToLimits(), Overlay.Chart);
+            : StateSize.BytesAddedBy(command, entry, missing, Overlay.Limits.BytesAdded(), Overlay.Chart);
         refusal ??= RefusalOfGrowth(addedBytes);
         if (refusal is not null)
         {
@@ -342,7 +342,7 @@ public sealed partial class BlockDraft
             return Refusals.ShardFull(missing[^1].Id, _state.Key, _state.MaxAccounts);
         }
 
-        return missing.Select(account => Overlay.RefusalOfEmptyPart(account.Id)).FirstOrDefault(refusal => refusal is not null);
+        return missing.Select(account => Overlay.ChartRules.RefusalOfEmptyPart(account.Id)).FirstOrDefault(refusal => refusal is not null);
     }
 
     private static int SizeOfAttachment(Metadata metadata) => metadata.IsEmpty ? 0 : BlockFrame.AttachmentOverhead + metadata.Size;

@@ -104,7 +104,7 @@ internal sealed class BlockReplay
         var attachment = HasAttachment(position) ? _block.Attachments[_nextAttachment] : null;
         if (_postings?.Has(position) != true
             || Overlay.AwaitsSuccessor
-            || Overlay.PassesLimits
+            || Overlay.Limits.ArePassed
             || EntryCodec.TimeOfPosting(entry.Span) != _block.Header.Timestamp
             || (attachment is not null && !NextAttachmentHas(EntryCodec.CommitmentOfPosting(entry.Span)))
             || !_draft.TryReplay(_postings, position, entry, attachment))
@@ -152,7 +152,7 @@ internal sealed class BlockReplay
             throw Refuse(position, refusal.Detail);
         }
 
-        if (!Overlay.HasStagedGrantChanges(entry))
+        if (!Overlay.GrantRules.HasStagedChanges(entry))
         {
             throw Refuse(position, "Its grant changes are not those of its transfers.");
         }
@@ -236,7 +236,7 @@ internal sealed class BlockReplay
         }
 
         var total = entry.Additions!.Total;
-        return entry.Transfers.Equals(Overlay.Compute(Formula.Asked(entry.Transfers, formulas, total), formulas, total))
+        return entry.Transfers.Equals(Overlay.TransactionRules.Compute(Formula.Asked(entry.Transfers, formulas, total), formulas, total))
             ? null
             : "Its formulas do not come to its amounts.";
     }
@@ -255,7 +255,7 @@ internal sealed class BlockReplay
     };
 
     private bool BeginsPeriod(LimitPeriodSet set) => set is { Extra.IsZero: true, IsReset: false }
-        && Overlay.FindCounter(set.Id, set.Per) is { Limit.HasOwnPeriods: true } counter && !counter.IsRunning(set.Timestamp);
+        && Overlay.LimitRules.FindCounter(set.Id, set.Per) is { Limit.HasOwnPeriods: true } counter && !counter.IsRunning(set.Timestamp);
 
     // A change alters at most one period for each of its limits.
     private bool FollowsChange(int position, AccountId id)

@@ -14,13 +14,13 @@ internal readonly ref partial struct CommandDecider
                 : Decision.Repeated(account.OpenedAt);
         }
 
-        if (overlay.RefusalOfEmptyPart(open.Id) is { } refusal)
+        if (overlay.ChartRules.RefusalOfEmptyPart(open.Id) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
 
         var entry = new AccountOpened(Time, open.Id, open.Asset, open.NormalSide, open.Overdraft, Commit(open.Metadata));
-        var limits = overlay.DefaultLimitsOf(entry, overlay.NextIndex);
+        var limits = overlay.ChartRules.DefaultLimitsOf(entry, overlay.NextIndex);
         return Decision.Try(entry, open.Metadata) with { Following = limits is null ? null : [limits] };
     }
 
@@ -42,7 +42,7 @@ internal readonly ref partial struct CommandDecider
         var before = account.Change?.Index ?? account.OpenedAt;
         var overdraft = change.Overdraft ?? account.Overdraft;
         var status = change.Status ?? account.Status;
-        var presentLimits = overlay.LimitsOf(change.Id);
+        var presentLimits = overlay.LimitRules.LimitsOf(change.Id);
         var limits = LimitsAfter(change, presentLimits);
         var isSame = overdraft == account.Overdraft && status == account.Status && Equals(limits, presentLimits)
             && (change.Metadata is null || (change.Metadata.Seal is null && change.Metadata.Equals(metadata)));
@@ -110,19 +110,19 @@ internal readonly ref partial struct CommandDecider
         }
 
         return Time < period.ResetsAt
-            && overlay.FindCounter(change.Id, period.Per) is { } counter
+            && overlay.LimitRules.FindCounter(change.Id, period.Per) is { } counter
             && (period.Extra is null || period.Extra == counter.Extra)
             && (!period.Reset || counter.ResetRevision - 1 == change.Revision);
     }
 
     private Refusal? RefusalOfPeriod(AccountId id, PeriodChange period)
     {
-        if (overlay.FindCounter(id, period.Per) is not { } counter)
+        if (overlay.LimitRules.FindCounter(id, period.Per) is not { } counter)
         {
             return LimitRefusals.NoLimit(id, period.Per);
         }
 
-        if (counter.EndAt(Time, overlay.Ends, calendar) is not { } end)
+        if (counter.EndAt(Time, overlay.Limits.Ends, calendar) is not { } end)
         {
             return LimitRefusals.DayNotBegun;
         }
@@ -136,7 +136,7 @@ internal readonly ref partial struct CommandDecider
         List<Entry>? periods = null;
         foreach (var limit in entry.DebitLimits ?? Enumerable.Empty<DebitLimit>())
         {
-            if (overlay.FindCounter(entry.Id, limit.Per) is not { } counter)
+            if (overlay.LimitRules.FindCounter(entry.Id, limit.Per) is not { } counter)
             {
                 continue;
             }
@@ -148,7 +148,7 @@ internal readonly ref partial struct CommandDecider
                 continue;
             }
 
-            var end = isMoved ? overlay.Ends.EndOf(limit, Time, calendar) : asked!.ResetsAt;
+            var end = isMoved ? overlay.Limits.Ends.EndOf(limit, Time, calendar) : asked!.ResetsAt;
             if (end is null || !LimitPeriods.MayEndAt(limit.Per, end.Value, Time))
             {
                 return Decision.Refused(LimitRefusals.DayNotBegun);

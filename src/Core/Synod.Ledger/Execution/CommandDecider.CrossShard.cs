@@ -90,12 +90,12 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(Refusals.Undecided(prepare.Id, problem.TrimEnd('.')));
         }
 
-        if (prepare is { IsPending: true, SkipsEmptySource: false } && overlay.RefusalOfEmptySource(prepare) is { } refusal)
+        if (prepare is { IsPending: true, SkipsEmptySource: false } && overlay.TransferRules.RefusalOfEmptySource(prepare) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
 
-        if (!prepare.IsReversal && overlay.FindDebitedHolder(prepare.Transfers) is { } holder)
+        if (!prepare.IsReversal && overlay.GrantRules.FindDebitedHolder(prepare.Transfers) is { } holder)
         {
             return Decision.Refused(GrantRefusals.DrawApart(holder, prepare.Home));
         }

@@ -54,7 +54,7 @@ internal readonly ref partial struct CommandDecider
             }
         }
 
-        if (overlay.Compute(transfers, formulas, submit.Total) is not { } computed)
+        if (overlay.TransactionRules.Compute(transfers, formulas, submit.Total) is not { } computed)
         {
             return Refusals.Overflow(formulas[0].Of, "share", isHeld: false);
         }

@@ -64,7 +64,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.ReplacedRefund(replaced));
         }
 
-        if (reservation.IsDue(Time) && !overlay.MustEnd(reservation))
+        if (reservation.IsDue(Time) && !overlay.FreezeRules.MustEnd(reservation))
         {
             return Decision.Refused(Refusals.ReplacedOverdue(replaced));
         }
@@ -270,7 +270,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
 
     // Skips a date in the future or in a closed period: staging the entry refuses it for that reason.
     private Refusal? RefusalOfRefundDate(Timestamp? effectiveAt, KnownTransaction? original) =>
-        calendar is not null && original is not null && effectiveAt is { } date && overlay.RefusalOfDate(date) is null
+        calendar is not null && original is not null && effectiveAt is { } date && overlay.DateRules.RefusalOf(date) is null
             ? RefundDates.RefusalOf(date, original.Creation, original.Resolution, calendar)
             : null;
 

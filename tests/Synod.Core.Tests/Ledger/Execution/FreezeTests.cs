@@ -92,7 +92,7 @@ public sealed class FreezeTests : IDisposable
         _shard.Next(20);
         Assert.True(_shard.State.TryGetPending(Make.Id("rent"), out var rent));
 
-        Assert.Null(_shard.Draft.Overlay.Stage(_shard.Draft.Overlay.EndOfDue(rent)));
+        Assert.Null(_shard.Draft.Overlay.Stage(_shard.Draft.Overlay.ReservationRules.EndOfDue(rent)));
         Assert.Null(_shard.Draft.Overlay.StagedFeature);
     }
 

@@ -14,7 +14,7 @@ internal sealed partial class BlockOverlay
     /// <param name="olderRefusal">
     /// How programs without the feature refuse the entry, or <see cref="StoreFeature.BeyondMaxFormat"/> if they cannot read it.
     /// </param>
-    private Refusal? Use(StoreFeature feature, Refusal olderRefusal)
+    public Refusal? Use(StoreFeature feature, Refusal olderRefusal)
     {
         if (feature.Format > MaxFormat || (Members is not null && feature.Format > StoreFormats.OfConsortiumRules))
         {
@@ -26,6 +26,6 @@ internal sealed partial class BlockOverlay
     }
 
     /// <summary>Refuses an entry that no consortium's rules have. Only a faulty member's block can have one.</summary>
-    private Refusal? RefusalInConsortium(string feature) =>
+    public Refusal? RefusalInConsortium(string feature) =>
         Members is null ? null : new Refusal(RefusalCode.LedgerConflict, $"A consortium ledger does not support {feature}.");
 }

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content>Lookups of transactions, metadata and ledgers that include this block's entries.</content>
+/// <content>Lookups of accounts, transactions, metadata and ledgers that include this block's entries.</content>
 internal sealed partial class BlockOverlay
 {
     /// <summary>
@@ -81,7 +81,28 @@ internal sealed partial class BlockOverlay
         return _ledgers.TryGetValue(name, out var ledger) ? ledger : null;
     }
 
-    private bool IsKnown(TransactionId id) => FindCached(id) >= 0 || Pendings.TryGetOpen(id, out _);
+    /// <summary>In the ledger list: a ledger's deletion after the block's entries.</summary>
+    public LedgerDeletion DeletionOf(LedgerName name) => _deletions.GetValueOrDefault(name) ?? state.DeletionOf(name);
+
+    /// <summary>True if this block made the transaction, or it is an open reservation.</summary>
+    public bool IsKnown(TransactionId id) => FindCached(id) >= 0 || Pendings.TryGetOpen(id, out _);
+
+    /// <summary>An account of this shard, after the committed entries.</summary>
+    public Account Existing(AccountId id) =>
+        Accounts.TryGet(id, out var account) ? account : throw new ArgumentException($"There is no account '{id}' here.", nameof(id));
+
+    /// <summary>The sum of an account's holds.</summary>
+    public Held HeldOf(AccountId id) => Holds.HeldOf(Accounts.FindNumber(id));
+
+    /// <summary>The asset of a transfer; null if both of its accounts are on other shards.</summary>
+    public Asset? AssetOf(Transfer transfer) =>
+        Accounts.TryGet(transfer.Debit, out var account) || Accounts.TryGet(transfer.Credit, out account) ? account.Asset : null;
+
+    /// <summary>
+    /// The first reservation of earlier blocks on a side of an account that is due, and that no freeze holds back; null for none.
+    /// </summary>
+    public Reservation? FirstDueOf(AccountSide side, bool onlyScheduled = false) =>
+        Pendings.FirstDueOf(side, _mustEnd ??= FreezeRules.MustEnd, onlyScheduled);
 
     private int FindCreated(TransactionId id, int hash)
     {

@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
+
 namespace Synod.Ledger;
 
 /// <summary>
-/// The changes of a block, over the state below it. It has the ledger's rules for entries. A leader stages entries before it proposes them,
-/// and a replica stages those that it received.
+/// The changes of a block, over the state below it. An entry is first staged, which checks it against the rules in the folder
+/// <c>Rules</c>, and then committed. A leader does so before it proposes the entry, and a replica after it has received it.
 /// </summary>
 /// <param name="time">The block's time.</param>
 /// <param name="entries">The block's entries.</param>
@@ -32,9 +34,11 @@ internal sealed partial class BlockOverlay(
     // none. Hashes are keyed for each process, so that clients cannot choose ids that collide.
     private (TransactionId Id, int Hash, int Position) _lastLookup = (default, 0, -1);
 
-    // The reservation, or the hold, that the staged entry ends.
-    private Reservation? _ending;
-    private PlacedHold _endingHold;
+    // The deletions that the block changes.
+    private ImmutableDictionary<LedgerName, LedgerDeletion> _deletions = ImmutableDictionary<LedgerName, LedgerDeletion>.Empty;
+
+    // Cached, since every search for a due reservation passes it.
+    private Func<Reservation, bool>? _mustEnd;
 
     public ShardKey Key => state.Key;
 
@@ -68,6 +72,19 @@ internal sealed partial class BlockOverlay(
 
     public PendingOverlay Pendings { get; } = new(state.PendingBook);
 
+    public GrantOverlay Grants { get; } = new(state.GrantBook, time);
+
+    public LimitOverlay Limits { get; } = new(state.LimitBook);
+
+    /// <summary>The accounts, also of other shards, whose freeze the block begins or ends; null for none.</summary>
+    public HashSet<AccountId>? FreezesChanged { get; set; }
+
+    /// <summary>The shard's stage after the block's entries.</summary>
+    public ShardStage ShardStage { get; private set; } = state.Stage;
+
+    /// <summary>True if the shard is sealed, or has ended.</summary>
+    public bool IsSealed => ShardStage.State != LedgerState.Open;
+
     /// <summary>The settings after the block's entries.</summary>
     public SettingBook Settings { get; private set; } = state.SettingBook;
 
@@ -77,7 +94,7 @@ internal sealed partial class BlockOverlay(
     /// <summary>True if the block only changes the totals of accounts, and adds accounts and transactions.</summary>
     public bool IsSimple => Signers.Newest?.Position < firstIndex && !IsLedgerList && Pendings.Touched.Count == 0
         && Holds.Touched.Count == 0 && _reversed.Count == 0 && _changed.Count == 0 && _aborted.Count == 0 && _closing is null
-        && !Accounts.HasChanges && !_changesSettings && _acceptors is null && Grants.AreUntouched && _limits is null && _ends is null;
+        && !Accounts.HasChanges && !_changesSettings && _acceptors is null && Grants.AreUntouched && Limits.AreUntouched;
 
     /// <summary>Call this when the block before has become part of the state.</summary>
     public void Rebase()
@@ -100,7 +117,7 @@ internal sealed partial class BlockOverlay(
     {
         Begin();
 
-        if (IsSealed && !PassesSeal(entry))
+        if (IsSealed && !DeletionRules.PassesSeal(entry))
         {
             return ShardStage.Sealed(Key.Ledger);
         }
@@ -110,37 +127,37 @@ internal sealed partial class BlockOverlay(
             return foreign;
         }
 
-        if (entry.Additions?.EffectiveAt is { } date && RefusalOfDate(entry, date) is { } misdated)
+        if (entry.Additions?.EffectiveAt is { } date && DateRules.RefusalOf(entry, date) is { } misdated)
         {
             return misdated;
         }
 
         return entry switch
         {
-            TransactionPosted { Additions.Capture: { } capture } posted => StageCapture(posted, capture),
-            TransactionPosted { IsLapse: true } lapse => StageLapse(lapse),
-            TransactionPosted posted => StageTransaction(posted, Staging.Post),
-            TransactionReserved reserved => StageTransaction(reserved, Staging.Reserve),
-            TransactionPrepared prepared => StagePrepared(prepared),
-            HoldCommitted committed => StageHoldEnd(committed, committed.Transfers),
-            HoldReleased released => StageHoldEnd(released, null),
-            TransactionAborted aborted => StageAbort(aborted),
-            PendingPosted posted => StageEnd(posted, posted.Transfers),
-            PendingVoided { ReplacedBy: not null } release => StageReplacement(release),
-            ResolutionEntry resolution => StageEnd(resolution, null),
+            TransactionPosted { Additions.Capture: { } capture } posted => ReservationRules.StageCapture(posted, capture),
+            TransactionPosted { IsLapse: true } lapse => GrantRules.StageLapse(lapse),
+            TransactionPosted posted => TransactionRules.Stage(posted, Staging.Post),
+            TransactionReserved reserved => TransactionRules.Stage(reserved, Staging.Reserve),
+            TransactionPrepared prepared => HoldRules.StagePrepared(prepared),
+            HoldCommitted committed => HoldRules.StageEnd(committed, committed.Transfers),
+            HoldReleased released => HoldRules.StageEnd(released, null),
+            TransactionAborted aborted => TransactionRules.RefusalOf(aborted),
+            PendingPosted posted => ReservationRules.StageEnd(posted, posted.Transfers),
+            PendingVoided { ReplacedBy: not null } release => ReplacementRules.Stage(release),
+            ResolutionEntry resolution => ReservationRules.StageEnd(resolution, null),
             AccountOpened opened when Accounts.TryGet(opened.Id, out _) => Refusals.AccountConflict(opened.Id, "opening"),
             AccountOpened opened when Accounts.Count >= state.MaxAccounts => Refusals.ShardFull(opened.Id, Key, state.MaxAccounts),
-            AccountOpened opened => RefusalOfChart(opened),
+            AccountOpened opened => ChartRules.RefusalOf(opened),
             ChartSet set when set.Chart.Revision <= Chart.Revision => Refusals.ChartChanged(Chart),
             ChartSet { Chart.HasDebitLimits: true } => RefusalInConsortium("debit limits"),
             ClosedBalanceStated stated when stated.Before > Closing.SettledBefore => Refusals.BooksOpen(stated.Before),
-            AccountChanged changed => StageChange(changed) ?? StageLimits(changed),
-            DayBegun day when !day.Ends.MayFollow(Ends, time) => LimitRefusals.NoDay(day),
-            LimitPeriodSet set => StagePeriod(set),
-            LimitWarned warned => StageWarning(warned),
-            GrantExpiryChanged changed => StageExpiry(changed),
-            BooksClosed closed => StageClosing(closed),
-            LedgerStateChanged changed => RefusalOfStep(changed),
+            AccountChanged changed => AccountRules.RefusalOf(changed) ?? LimitRules.StageChange(changed),
+            DayBegun day when !day.Ends.MayFollow(Limits.Ends, time) => LimitRefusals.NoDay(day),
+            LimitPeriodSet set => LimitRules.StagePeriod(set),
+            LimitWarned warned => LimitRules.StageWarning(warned),
+            GrantExpiryChanged changed => GrantRules.StageExpiry(changed),
+            BooksClosed closed => DateRules.RefusalOf(closed),
+            LedgerStateChanged changed => DeletionRules.RefusalOfStep(changed),
             ShardStateChanged changed when changed.Step <= ShardStage.Step => Refusals.Overtaken(Key.Ledger, ShardStage.Step),
             LedgerCreated created when FindLedger(created.Name) is { } ledger =>
                 Refusals.LedgerConflict(ledger.Entry),
@@ -152,43 +169,38 @@ internal sealed partial class BlockOverlay(
     public bool IsNext(OrderTaken taken) =>
         taken.Number == MemberRules.LastOrder(Settings.General, Members!.List.Members[taken.Member]) + 1;
 
-    /// <summary>The refusal of an effective date; null if it is allowed.</summary>
-    public Refusal? RefusalOfDate(Timestamp date) => date > time ? Refusals.EffectiveInFuture(date, time)
-        : date < Closing.Before ? Refusals.PeriodClosed(date, Closing.Before)
-        : null;
-
     /// <summary>Commits the staged entry, and returns the new totals of the accounts that it touched.</summary>
     public ArraySegment<AccountTotals> Commit(Entry entry, ulong index, Metadata metadata)
     {
         if (entry is TransactionEntry or ResolutionEntry or TransactionPrepared or HoldEnded or AccountChanged)
         {
-            CommitLimits();
+            Limits.Commit();
         }
 
         switch (entry)
         {
             case TransactionEntry transaction:
-                _replaced = null;
-                PassesLimits = false;
+                Replaced = null;
+                Limits.ArePassed = false;
                 CommitTransaction(transaction, index, metadata);
                 Grants.Commit();
                 return Accounts.Commit();
             case ResolutionEntry resolution:
-                _replaced = resolution is PendingVoided { ReplacedBy: not null } ? _ending : null;
-                Pendings.End(_ending!, resolution, index);
+                Replaced = resolution is PendingVoided { ReplacedBy: not null } ? Ending : null;
+                Pendings.End(Ending!, resolution, index);
                 Grants.Commit();
                 return Accounts.Commit();
             case TransactionPrepared prepared:
-                PassesLimits = false;
+                Limits.ArePassed = false;
                 var made = new Hold(prepared.Id, index, prepared.Home, prepared.Attempt, prepared.IsPending, time, prepared.Transfers);
                 Holds.Make(Place(made), made.Id.GetHashCode());
                 break;
             case HoldCommitted { Additions.Capture.IsLast: false } part:
-                var left = _endingHold.Hold.Transfers.Less(part.Transfers);
-                Holds.Reduce(_endingHold, Place(_endingHold.Hold with { Transfers = left, LastCapture = part.Decision.Position }));
+                var left = EndingHold.Hold.Transfers.Less(part.Transfers);
+                Holds.Reduce(EndingHold, Place(EndingHold.Hold with { Transfers = left, LastCapture = part.Decision.Position }));
                 return Accounts.Commit();
             case HoldEnded ended:
-                Holds.End(_endingHold, _endingHold.Hold.Id.GetHashCode());
+                Holds.End(EndingHold, EndingHold.Hold.Id.GetHashCode());
                 return ended is HoldCommitted ? Accounts.Commit() : ArraySegment<AccountTotals>.Empty;
             case TransactionAborted aborted:
                 _aborted[aborted.Id] = new AbortedAttempt(aborted.Attempt, index);
@@ -197,7 +209,12 @@ internal sealed partial class BlockOverlay(
                 _metadata.Add(opened.Id, metadata);
                 return Accounts.Open(opened.Id, new AccountTerms(opened.Asset, opened.NormalSide, opened.Overdraft), index);
             case AccountChanged changed:
-                CommitChange(changed, index, metadata);
+                if (changed.Metadata is not null)
+                {
+                    _newMetadata[changed.Id] = metadata;
+                }
+
+                AccountRules.Commit(changed, index);
                 break;
             case MetadataChanged changed:
                 _changed[changed.Id] = new KnownChange(changed.Revision, index, metadata);
@@ -223,7 +240,7 @@ internal sealed partial class BlockOverlay(
                 Set(new Setting(Setting.OfChart, Chart.Text, index));
                 break;
             case SettingChanged changed:
-                CommitSetting(new Setting(changed.Name, changed.Value, index));
+                FreezeRules.CommitSetting(new Setting(changed.Name, changed.Value, index));
                 break;
             case OrderTaken taken:
                 Set(Members!.Begin(taken, index));
@@ -231,13 +248,13 @@ internal sealed partial class BlockOverlay(
             case TimePassed or BalanceStated or ClosedBalanceStated or AuthorsNamed:
                 break;
             case DayBegun day:
-                _ends = day.Ends;
+                Limits.Begin(day);
                 break;
             case LimitPeriodSet or LimitWarned:
-                CommitLimits();
+                Limits.Commit();
                 break;
             case LimitsPassed:
-                PassesLimits = true;
+                Limits.ArePassed = true;
                 break;
             case BooksClosed closed:
                 _closing = Closing.After(closed, index);
@@ -246,7 +263,7 @@ internal sealed partial class BlockOverlay(
                 _ledgers.Add(created.Name, (created, index));
                 break;
             case LedgerStateChanged changed:
-                Deletions = Deletions.SetItem(changed.Name, DeletionOf(changed.Name).After(changed, index));
+                _deletions = _deletions.SetItem(changed.Name, DeletionOf(changed.Name).After(changed, index));
                 break;
             case ShardStateChanged changed:
                 ShardStage = new ShardStage(changed.State, changed.Step);
@@ -272,8 +289,8 @@ internal sealed partial class BlockOverlay(
     public Refusal? StageNew(ReadOnlySpan<Transfer> transfers)
     {
         Begin();
-        return StageTransfers(transfers, null, null, Staging.Post, isPending: false, isPastOverdraft: false)
-            ?? StageDebits(transfers, opened: null, mayExceed: false);
+        return TransferRules.Stage(transfers, null, null, Staging.Post, isPending: false, isPastOverdraft: false)
+            ?? DebitRules.StageDebits(transfers, opened: null, mayExceed: false);
     }
 
     /// <summary>Notes that an entry of the block gives a transaction its id.</summary>
@@ -334,10 +351,10 @@ internal sealed partial class BlockOverlay(
         target.PendingBook.Trim();
         target.HoldBook.Trim();
         target.GrantBook.Trim();
-        MergeLimitsInto(target.LimitBook);
+        Limits.MergeInto(target.LimitBook);
         target.Closing = Closing;
         target.SettingBook = Settings;
-        MergeFreezesInto(target);
+        FreezeRules.MergeInto(target);
         target.Chart = Chart;
         target.Stage = ShardStage;
         foreach (var (entry, index) in _ledgers.Values)
@@ -345,158 +362,30 @@ internal sealed partial class BlockOverlay(
             target.LedgerListBook.Add(entry, index);
         }
 
-        foreach (var deletion in Deletions.Values)
+        foreach (var deletion in _deletions.Values)
         {
             target.SetDeletion(deletion);
         }
     }
 
-    private Refusal? RefusalOfDate(Entry entry, Timestamp date)
-    {
-        if (entry is not HoldCommitted)
-        {
-            return RefusalOfDate(date);
-        }
-
-        // Until the closing is settled, a leg may still be committed in the closed period: its home decided it before closing.
-        return date < Closing.SettledBefore ? Refusals.PeriodClosed(date, Closing.SettledBefore) : null;
-    }
-
-    private Refusal? StageChange(AccountChanged entry)
-    {
-        if (!Accounts.TryGet(entry.Id, out var account))
-        {
-            return Missing(entry.Id);
-        }
-
-        if (entry.Revision != account.Revision + 1 || entry.Before != (account.Change?.Index ?? account.OpenedAt))
-        {
-            return Refusals.AccountChanged(account);
-        }
-
-        if (entry.Status != AccountStatus.Closed || account.Status == AccountStatus.Closed)
-        {
-            return null;
-        }
-
-        var (debits, credits, pendingDebits, pendingCredits) = account.Totals;
-        var held = HeldOf(entry.Id);
-        if (debits == credits && pendingDebits.IsZero && pendingCredits.IsZero && held == default)
-        {
-            return RefusalOfClosing(entry.Id);
-        }
-
-        // A reservation on the account may be due, and then frees the amount.
-        Lacking = pendingDebits.IsZero && pendingCredits.IsZero ? null : new AccountSide(entry.Id, IsDebit: !pendingDebits.IsZero);
-        return Refusals.AccountNotEmpty(account, isHeld: held != default);
-    }
-
-    private void CommitChange(AccountChanged entry, ulong index, Metadata metadata)
-    {
-        _ = Accounts.TryGet(entry.Id, out var account);
-        var metadataIndex = index;
-        if (entry.Metadata is null)
-        {
-            metadataIndex = account!.Change?.MetadataIndex ?? account.OpenedAt;
-        }
-        else
-        {
-            _newMetadata[entry.Id] = metadata;
-        }
-
-        var terms = new AccountTerms(account!.Asset, account.NormalSide, entry.Overdraft)
-        {
-            Status = entry.Status,
-            HasDebitLimits = entry.DebitLimits is not null,
-        };
-        Accounts.Change(entry.Id, new ChangedAccount(terms, new AccountChange(entry.Revision, index, metadataIndex)));
-        if (entry.Status != account.Status && (entry.Status == AccountStatus.Frozen || account.Status == AccountStatus.Frozen))
-        {
-            ToggleFreeze(entry.Id);
-        }
-    }
-
-    private void Set(Setting setting)
+    /// <summary>Commits a setting.</summary>
+    public void Set(Setting setting)
     {
         _changesSettings = true;
         Settings = Settings.With(setting);
     }
 
-    private Refusal? StageClosing(BooksClosed entry)
-    {
-        var reached = entry.IsSettled ? Closing.SettledBefore : Closing.Before;
-        return entry.Before > time ? Refusals.EffectiveInFuture(entry.Before, time)
-            : entry.Before <= reached ? Refusals.ClosedFurther(reached)
-            : entry.IsSettled && entry.Before > Closing.Before ? Refusals.NotClosed(entry.Before)
-            : null;
-    }
+    private PlacedHold Place(Hold hold) => PlacedHold.Of(hold, Accounts.FindNumber);
 
     private void Begin()
     {
         Accounts.Begin();
         Grants.Begin();
-        StagedLimits = null;
+        Limits.Staged = null;
         Lacking = null;
         StagedFeature = null;
-        _isCovered = false;
+        IsCovered = false;
     }
-
-    private Refusal? StageTransaction(TransactionEntry entry, Staging staging)
-    {
-        if (RefusalOfId(entry) is { } conflict)
-        {
-            return conflict;
-        }
-
-        if (entry.Additions?.PostAt is { } postAt && postAt < Closing.Before)
-        {
-            return Refusals.PeriodClosed(postAt, Closing.Before);
-        }
-
-        var transfers = entry.Transfers.AsSpan();
-        if (entry.Original is null && RefusalOfChart(transfers) is { } againstChart)
-        {
-            return againstChart;
-        }
-
-        if (entry.Additions?.Total is not null && HasSeveralAssets(entry))
-        {
-            return Refusals.MixedTotal();
-        }
-
-        _isCovered = _replaced is not null && Covers(_replaced.Transfers, entry.Transfers);
-        var ignoresFunds = _isCovered || IsPastOverdraft(entry);
-        if (StageTransfers(transfers, entry, entry.Agreement?.Assets, staging, isPending: false, ignoresFunds) is { } refusal)
-        {
-            return refusal;
-        }
-
-        return StageDebits(transfers, staging == Staging.Reserve ? entry.Id : null, IsPastOverdraft(entry))
-            ?? (entry.Additions?.Bounds is { } bounds ? RefusalOfBounds(bounds) : null);
-    }
-
-    private Refusal? RefusalOfId(TransactionEntry entry)
-    {
-        // The history was checked before. This is a second check, against the state and this block.
-        if (IsKnown(entry.Id))
-        {
-            return Refusals.TransactionConflict(entry.Id, "another entry");
-        }
-
-        if (Holds.TryGet(entry.Id, out var hold))
-        {
-            return Refusals.Undecided(entry.Id, $"a leg of it is held for shard {hold.Home}");
-        }
-
-        if (entry.Agreement is { } agreement && agreement.Attempt <= (FindAbort(entry.Id, History.Empty)?.Attempt ?? 0))
-        {
-            return Refusals.Undecided(entry.Id, $"attempt {agreement.Attempt} was aborted");
-        }
-
-        return null;
-    }
-
-    private static bool IsPastOverdraft(Entry entry) => entry.Additions?.IsPastOverdraft ?? false;
 
     private void CommitTransaction(TransactionEntry entry, ulong index, Metadata metadata)
     {
@@ -512,7 +401,7 @@ internal sealed partial class BlockOverlay(
         }
         else if (entry is TransactionPosted { Additions.Capture: not null } part)
         {
-            CommitCapture(part, index);
+            ReservationRules.CommitCapture(part, index);
         }
 
         if (entry.Original is { } original)

@@ -1,8 +1,20 @@
 namespace Synod.Ledger;
 
-/// <content>How debit limits count an entry's debits (docs/internals/debit-limits.md).</content>
-internal sealed partial class BlockOverlay
+/// <summary>
+/// Counts an entry's debits against the limits of their accounts, and refuses those that exceed one (docs/internals/debit-limits.md).
+/// </summary>
+internal readonly struct DebitRules(BlockOverlay block)
 {
+    private Timestamp Time => block.Time;
+
+    private AccountOverlay Accounts => block.Accounts;
+
+    private LimitOverlay Limits => block.Limits;
+
+    private Trial Trial => block.Trial;
+
+    private Chart Chart => block.Chart;
+
     /// <summary>
     /// True for a reversal, or its leg, that leaves the balance of each limited account that it debits unchanged. It passes limits, as a
     /// correction does. A pending one may be posted with other amounts, but that needs the permission that can pass limits anyway.
@@ -21,7 +33,7 @@ internal sealed partial class BlockOverlay
             return false;
         }
 
-        var limited = reversal.Select(transfer => transfer.Debit).Distinct().Where(id => CountersOf(id) is not []).ToArray();
+        var limited = reversal.Select(transfer => transfer.Debit).Distinct().Where(HasLimits).ToArray();
         return limited is not [] && Array.TrueForAll(limited, id => reversal.NetDebitOf(id).IsZero);
     }
 
@@ -29,36 +41,36 @@ internal sealed partial class BlockOverlay
     /// <param name="transfers">The transfers that the entry posts, reserves or holds.</param>
     /// <param name="opened">The id under which they stay open; null if they are posted.</param>
     /// <param name="mayExceed">True if they pass a limit, and still count.</param>
-    private Refusal? StageDebits(ReadOnlySpan<Transfer> transfers, TransactionId? opened, bool mayExceed)
+    public Refusal? StageDebits(ReadOnlySpan<Transfer> transfers, TransactionId? opened, bool mayExceed)
     {
-        if (_replaced is null && !Accounts.StagesLimits)
+        if (block.Replaced is null && !Accounts.StagesLimits)
         {
             return null;
         }
 
-        return StageCounters(new DebitChange(_replaced?.Id, opened), _replaced?.Transfers, transfers, mayExceed);
+        return StageCounters(new DebitChange(block.Replaced?.Id, opened), block.Replaced?.Transfers, transfers, mayExceed);
     }
 
     /// <summary>Gives back the amounts that the end of a reservation or leg does not post. It is never refused: nothing rises.</summary>
-    private void StageRelease(TransactionId id, TransferList remained, TransferList? posted) =>
+    public void StageRelease(TransactionId id, TransferList remained, TransferList? posted) =>
         _ = StageCounters(new DebitChange(id, Opened: null), remained, posted is null ? [] : posted.AsSpan(), mayExceed: true);
 
     private Refusal? StageCounters(DebitChange empty, TransferList? remained, ReadOnlySpan<Transfer> debited, bool mayExceed)
     {
-        if (_limits is null && state.LimitBook.ByPlace.Count == 0 && !Accounts.StagesLimits)
+        if (Limits.AreNone && !Accounts.StagesLimits)
         {
             return null;
         }
 
         foreach (var (id, change) in SumByLimitedAccount(empty, remained is null ? [] : remained.AsSpan(), debited))
         {
-            StagedLimits ??= new();
-            if (PassesLimits && change.Rise > 0)
+            Limits.Staged ??= new();
+            if (Limits.ArePassed && change.Rise > 0)
             {
-                StagedLimits.AvoidsCount = true;
+                Limits.Staged.AvoidsCount = true;
             }
 
-            if (StageAccountCounters(StagedLimits, id, change with { PassesLimits = PassesLimits }, mayExceed) is { } refusal)
+            if (StageAccountCounters(Limits.Staged, id, change with { PassesLimits = Limits.ArePassed }, mayExceed) is { } refusal)
             {
                 return refusal;
             }
@@ -69,9 +81,10 @@ internal sealed partial class BlockOverlay
 
     private Refusal? StageAccountCounters(StagedLimits staged, AccountId id, DebitChange change, bool mayExceed)
     {
+        var time = Time;
         var counters = Array.ConvertAll(CountersOf(id), counter => counter.At(time));
         var isRise = change.Rise > 0;
-        if (isRise && (Ends.Day <= time || !TryBeginOwnPeriods(staged, id, counters)))
+        if (isRise && (Limits.Ends.Day <= Time || !TryBeginOwnPeriods(staged, id, counters)))
         {
             return LimitRefusals.DayNotBegun;
         }
@@ -84,10 +97,10 @@ internal sealed partial class BlockOverlay
         for (var i = 0; i < counters.Length; i++)
         {
             var before = counters[i];
-            counters[i] = before.After(change, Ends);
+            counters[i] = before.After(change, Limits.Ends);
             if (isRise && counters[i].IsAtThreshold && MayWarnAfter(before))
             {
-                staged.Warnings.Add(new LimitWarned(time, counters[i].Report(Existing(id), counters[i].EndsAt)));
+                staged.Warnings.Add(new LimitWarned(Time, counters[i].Report(block.Existing(id), counters[i].EndsAt)));
             }
         }
 
@@ -104,22 +117,24 @@ internal sealed partial class BlockOverlay
         for (var i = 0; i < counters.Length; i++)
         {
             var limit = counters[i].Limit;
-            if (!limit.HasOwnPeriods || counters[i].IsRunning(time))
+            if (!limit.HasOwnPeriods || counters[i].IsRunning(Time))
             {
                 continue;
             }
 
-            if (Ends.EndOf(limit, time, _calendar) is not { } end || !LimitPeriods.MayEndAt(limit.Per, end, time))
+            if (Limits.Ends.EndOf(limit, Time, Trial.Calendar) is not { } end || !LimitPeriods.MayEndAt(limit.Per, end, Time))
             {
                 return false;
             }
 
-            staged.Periods.Add(new LimitPeriodSet(time, id, limit.Per, end, Amount.Zero, IsReset: false));
+            staged.Periods.Add(new LimitPeriodSet(Time, id, limit.Per, end, Amount.Zero, IsReset: false));
             counters[i] = counters[i] with { EndsAt = end };
         }
 
         return true;
     }
+
+    private bool HasLimits(AccountId id) => CountersOf(id) is not [];
 
     /// <summary>An account's counters. One that the chart is about to open has those of its rule.</summary>
     private LimitCounter[] CountersOf(AccountId id)
@@ -127,7 +142,7 @@ internal sealed partial class BlockOverlay
         var place = Accounts.FindNumber(id);
         if (place >= 0)
         {
-            return CountersAt(place);
+            return Limits.CountersAt(place);
         }
 
         return Accounts.TryGet(id, out _) && Chart.DebitLimitsOf(id) is { } limits ? [.. limits.Select(one => new LimitCounter(one))] : [];
@@ -139,7 +154,7 @@ internal sealed partial class BlockOverlay
         var changes = new OrderedDictionary<AccountId, DebitChange>();
         foreach (ref readonly var transfer in remained)
         {
-            if (IsLimited(transfer.Debit, out var change))
+            if (IsLimited(changes, empty, transfer.Debit, out var change))
             {
                 changes[transfer.Debit] = change with { Remained = change.Remained + transfer.Amount.Value };
             }
@@ -147,24 +162,24 @@ internal sealed partial class BlockOverlay
 
         foreach (ref readonly var transfer in debited)
         {
-            if (IsLimited(transfer.Debit, out var change))
+            if (IsLimited(changes, empty, transfer.Debit, out var change))
             {
                 changes[transfer.Debit] = change with { Debited = change.Debited + transfer.Amount.Value };
             }
         }
 
         return changes;
+    }
 
-        bool IsLimited(AccountId id, out DebitChange soFar)
+    private bool IsLimited(OrderedDictionary<AccountId, DebitChange> changes, DebitChange empty, AccountId id, out DebitChange soFar)
+    {
+        if (changes.TryGetValue(id, out soFar))
         {
-            if (changes.TryGetValue(id, out soFar))
-            {
-                return true;
-            }
-
-            soFar = empty;
-            return CountersOf(id) is not [];
+            return true;
         }
+
+        soFar = empty;
+        return HasLimits(id);
     }
 
     private Refusal? RefusalOfRise(AccountId id, LimitCounter[] counters, UInt128 rise)
@@ -176,14 +191,14 @@ internal sealed partial class BlockOverlay
         }
 
         // Names the limit that refuses for longest, so that its advice holds for the others too. Of equals, it takes the longer period.
-        var named = exceeded.OrderBy(counter => rise > counter.Limit.Amount.Value).ThenBy(counter => EndOf(counter).Microseconds).Last();
-        var held = HeldOf(id).Debits;
+        var named = exceeded.OrderBy(counter => rise > counter.Limit.Amount.Value).ThenBy(EndOf).Last();
+        var held = block.HeldOf(id).Debits;
         var mayPass = Array.TrueForAll(exceeded, one => rise <= (one with { Used = one.Used - UInt128.Min(one.Used, held) }).Left);
 
         // A due reservation gives its amount back when it expires.
-        Lacking = new AccountSide(id, IsDebit: true);
-        return LimitRefusals.Exceeded(named.Report(Existing(id), EndOf(named)), rise) with { Held = mayPass ? id : null };
-
-        Timestamp EndOf(LimitCounter counter) => counter.IsRunning(time) ? counter.EndsAt : Ends.Of(counter.Limit.Per);
+        block.Lacking = new AccountSide(id, IsDebit: true);
+        return LimitRefusals.Exceeded(named.Report(block.Existing(id), EndOf(named)), rise) with { Held = mayPass ? id : null };
     }
+
+    private Timestamp EndOf(LimitCounter counter) => counter.IsRunning(Time) ? counter.EndsAt : Limits.Ends.Of(counter.Limit.Per);
 }

@@ -1,19 +1,25 @@
 namespace Synod.Ledger;
 
-/// <content>
-/// The rules for grants (docs/internals/grants.md). An entry lists its grants, its returns or its lapse. Staging adds the draws, so a
-/// leader completes the entry afterwards, and a replica compares it.
-/// </content>
-internal sealed partial class BlockOverlay
+/// <summary>
+/// Credits that expire (docs/internals/grants.md). An entry lists the grants that it gives, its returns or its lapse. Staging adds the
+/// draws, so a leader completes the entry afterwards, and a replica compares it.
+/// </summary>
+internal readonly struct GrantRules(BlockOverlay block)
 {
-    public GrantOverlay Grants { get; } = new(state.GrantBook, time);
+    private Timestamp Time => block.Time;
+
+    private AccountOverlay Accounts => block.Accounts;
+
+    private GrantOverlay Grants => block.Grants;
+
+    private Closing Closing => block.Closing;
 
     /// <summary>True if the staged entry has the grant changes that its staging computed.</summary>
-    public bool HasStagedGrantChanges(Entry entry) =>
+    public bool HasStagedChanges(Entry entry) =>
         entry.Additions?.GrantChanges is { } changes ? changes.AsSpan().SequenceEqual(Grants.Changes) : Grants.Changes.IsEmpty;
 
     /// <summary>The staged entry with its draws.</summary>
-    public Entry WithDraws(Entry entry) => HasStagedGrantChanges(entry)
+    public Entry WithDraws(Entry entry) => HasStagedChanges(entry)
         ? entry
         : entry with { Additions = (entry.Additions ?? new Additions()) with { GrantChanges = new(Grants.Changes.ToArray()) } };
 
@@ -24,7 +30,7 @@ internal sealed partial class BlockOverlay
         Transfer[] transfers = [new(holder, due.Giver, due.Left)];
         GrantChange[] changes = [due.Change(0, GrantChangeKind.Lapsed, due.Left)];
         var reference = Reference.Parse("lapse of " + due.Transaction.Value);
-        return new TransactionPosted(time, id, new TransferList(transfers), reference, null, null)
+        return new TransactionPosted(Time, id, new TransferList(transfers), reference, null, null)
         {
             Additions = new Additions { EffectiveAt = Closing.Before > date ? Closing.Before : date, GrantChanges = new(changes) },
         };
@@ -40,7 +46,7 @@ internal sealed partial class BlockOverlay
 
         foreach (var (debit, _, amount) in transfers)
         {
-            if (!amount.IsZero && Grants.Of(debit).Next?.ExpiresAt > time)
+            if (!amount.IsZero && Grants.Of(debit).Next?.ExpiresAt > Time)
             {
                 return debit;
             }
@@ -49,24 +55,25 @@ internal sealed partial class BlockOverlay
         return null;
     }
 
-    private Refusal? StageLapse(TransactionPosted lapse)
+    /// <summary>Stages a lapse, which must be exactly the entry that <see cref="LapseOf"/> makes.</summary>
+    public Refusal? StageLapse(TransactionPosted lapse)
     {
         var holder = lapse.Transfers[0].Debit;
         var change = lapse.Additions!.GrantChanges![0];
         var grant = Grants.Find(holder, change);
-        if (!grant.IsDue(time) || lapse != LapseOf(holder, grant, lapse.Id))
+        if (!grant.IsDue(Time) || lapse != LapseOf(holder, grant, lapse.Id))
         {
             return GrantRefusals.NoLapse(holder, grant);
         }
 
-        Apply(lapse.Transfers[0], Amount.Zero, grant.Left);
+        block.Apply(lapse.Transfers[0], Amount.Zero, grant.Left);
         Grants.Stage(holder, grant with { Left = Amount.Zero, ReturnedAt = default }, change);
-        return RefusalOfId(lapse);
+        return block.TransactionRules.RefusalOfId(lapse);
     }
 
     /// <summary>Stages the effect of new transfers on grants, after their effect on the totals.</summary>
     /// <param name="entry">Their entry; null if they may only take permanent money.</param>
-    private Refusal? StageGrants(ReadOnlySpan<Transfer> transfers, TransactionEntry? entry)
+    public Refusal? StageTransfers(ReadOnlySpan<Transfer> transfers, TransactionEntry? entry)
     {
         var listed = entry?.Additions?.GrantChanges is { } changes ? changes.AsSpan() : default;
         if (Grants.AreNone && listed.IsEmpty)
@@ -78,7 +85,7 @@ internal sealed partial class BlockOverlay
         {
             var own = listed[..CountOf(listed, i)];
             listed = listed[own.Length..];
-            if (!transfers[i].Amount.IsZero && StageGrants(i, transfers[i], entry, own) is { } refusal)
+            if (!transfers[i].Amount.IsZero && StageTransfer(i, transfers[i], entry, own) is { } refusal)
             {
                 return refusal;
             }
@@ -98,183 +105,10 @@ internal sealed partial class BlockOverlay
         }
     }
 
-    private Refusal? StageGrants(int number, in Transfer transfer, TransactionEntry? entry, ReadOnlySpan<GrantChange> listed)
-    {
-        if (Grants.FirstDueOf(transfer.Debit, time) is { } due && !MayDrawExpired(transfer.Debit))
-        {
-            return GrantRefusals.Due(transfer.Debit, due);
-        }
-
-        if (entry is TransactionPosted { Reverses: { } original } && listed is [{ Kind: GrantChangeKind.Drawn } reversed])
-        {
-            // An original that did not give the grant has restored it.
-            var tooNew = original == reversed.Transaction
-                ? null
-                : Use(StoreFeature.RepeatedChargeback, GrantRefusals.RepeatedChargeback(original));
-            return tooNew ?? StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), IsPastOverdraft(entry));
-        }
-
-        var permanent = entry is { Original: null } ? Draw(number, transfer, entry is TransactionReserved) : transfer.Amount.Value;
-        if (Stage(transfer.Debit) is { } debit)
-        {
-            debit.TakesPermanentMoney |= permanent > 0;
-            debit.Draws |= permanent < transfer.Amount.Value;
-        }
-
-        if (listed is [{ Kind: GrantChangeKind.Given }, ..] && permanent < transfer.Amount.Value)
-        {
-            return GrantRefusals.GiverDraws(number, transfer.Debit);
-        }
-
-        if (listed.IsEmpty)
-        {
-            return null;
-        }
-
-        return (entry, listed[0].Kind) switch
-        {
-            (TransactionPosted { Reverses: null }, GrantChangeKind.Given) => StageGift(number, transfer, entry, listed[0].ExpiresAt),
-            (TransactionPosted { Reverses: not null }, GrantChangeKind.Returned) => StageReturns(transfer, listed, entry.EffectiveAt),
-            _ => null,
-        };
-    }
-
-    /// <summary>Takes a debit from its account's grants in order. Returns the part that they do not cover.</summary>
-    private UInt128 Draw(int number, in Transfer transfer, bool reserves)
-    {
-        var rest = transfer.Amount.Value;
-        while (rest > 0 && Grants.StagedOf(transfer.Debit).Next is { } grant)
-        {
-            var drawn = UInt128.Min(rest, grant.Left.Value);
-            rest -= drawn;
-            var after = grant with
-            {
-                Left = new Amount(grant.Left.Value - drawn),
-                Reserved = new Amount(grant.Reserved.Value + (reserves ? drawn : 0)),
-
-                // A release that a successor draws whole must not date a later lapse.
-                ReturnedAt = drawn < grant.Left.Value ? grant.ReturnedAt : default,
-            };
-            Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, new Amount(drawn)));
-        }
-
-        return rest;
-    }
-
-    private Refusal? StageGift(int number, in Transfer transfer, TransactionEntry entry, Timestamp expiry)
-    {
-        var given = new GrantChange(number, GrantChangeKind.Given, entry.Id, expiry, transfer.Debit, transfer.Amount);
-        if (entry.Additions is { Total: not null } || entry.Additions?.Formulas?.Any(formula => formula.Transfer == number) == true)
-        {
-            return new Refusal(RefusalCode.AgainstGrant, CommandSyntax.ComputedGrant);
-        }
-
-        if (expiry <= time)
-        {
-            return GrantRefusals.Expired(number, expiry, time);
-        }
-
-        if (RefusalOfParties(transfer.Credit, transfer.Debit) is { } refusal)
-        {
-            return refusal;
-        }
-
-        // An earlier transfer of the transaction may have given the same grant.
-        var held = Grants.StagedOf(transfer.Credit);
-        var grant = held.At(Grant.Of(given)) ?? Grant.Of(given);
-        if (grant.IsSpent && held.Count >= Grant.MaxGrantsPerAccount)
-        {
-            return GrantRefusals.TooManyGrants(transfer.Credit);
-        }
-
-        Grants.Stage(transfer.Credit, grant with { Left = new Amount(grant.Left.Value + transfer.Amount.Value) }, given);
-        return null;
-    }
-
-    /// <summary>Takes a reversal from its grant. The part beyond the amount left is charged: it takes permanent money.</summary>
-    private Refusal? StageReversal(int number, in Transfer transfer, Grant grant, bool mayCharge)
-    {
-        if (grant.Giver != transfer.Credit || Stage(transfer.Debit) is not { } holder)
-        {
-            return GrantRefusals.NoReversal(number);
-        }
-
-        if (grant.ExpiresAt <= time)
-        {
-            return GrantRefusals.ReversalOfExpired(transfer.Debit, grant);
-        }
-
-        var taken = UInt128.Min(transfer.Amount.Value, grant.Left.Value);
-        if (taken < transfer.Amount.Value)
-        {
-            if (!mayCharge)
-            {
-                return GrantRefusals.MoreThanLeft(transfer, grant, AssetOf(transfer));
-            }
-
-            Grants.StageCharge(transfer.Debit, grant, Grants.ChargeOf(transfer.Debit, grant) + (transfer.Amount.Value - taken));
-        }
-
-        holder.Draws = true;
-        var after = grant with { Left = new Amount(grant.Left.Value - taken) };
-        Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, transfer.Amount));
-        return null;
-    }
-
-    // The original is not known here, so the auditor checks that it drew these amounts.
-    private Refusal? StageReturns(in Transfer transfer, ReadOnlySpan<GrantChange> returns, Timestamp date)
-    {
-        var holder = transfer.Credit;
-        var rest = transfer.Amount.Value;
-        foreach (ref readonly var change in returns)
-        {
-            if (change.Kind != GrantChangeKind.Returned || change.Amount.Value > rest || change.Giver == holder)
-            {
-                return GrantRefusals.NoReturn(change.Transfer);
-            }
-
-            if (RefusalOfParties(holder, change.Giver) is { } refusal)
-            {
-                return refusal;
-            }
-
-            // The giver need not be an account of the refund.
-            var giver = Existing(change.Giver);
-            var held = HeldOf(change.Giver).Credits;
-            var room = UInt128.MaxValue - giver.Totals.CreditsPosted.Value - giver.Totals.CreditsPending.Value - Grants.GivenBy(giver.Id);
-            if (giver.Status == AccountStatus.Closed)
-            {
-                return GrantRefusals.GiverClosed(change);
-            }
-
-            if (room - held < change.Amount.Value)
-            {
-                return GrantRefusals.Overflow(giver.Id, "credits", isHeld: room >= change.Amount.Value);
-            }
-
-            rest -= change.Amount.Value;
-            Grants.Stage(holder, Return(holder, change, change.Amount.Value, date), change);
-        }
-
-        return null;
-    }
-
-    /// <summary>Repays a grant's charge with an amount that returns to it. Returns the grant with the rest of that amount.</summary>
-    private Grant Return(AccountId holder, in GrantChange change, UInt128 amount, Timestamp date)
-    {
-        var grant = Grants.Find(holder, change);
-        var charge = amount == 0 ? UInt128.Zero : Grants.ChargeOf(holder, grant);
-        var repaid = UInt128.Min(amount, charge);
-        if (repaid > 0)
-        {
-            Grants.StageCharge(holder, grant, charge - repaid);
-        }
-
-        return grant.Return(amount - repaid, date);
-    }
-
-    // A spent grant is not in the state, so the auditor checks that the transaction gave these grants.
-    private Refusal? StageExpiry(GrantExpiryChanged entry)
+    /// <summary>
+    /// Stages a new expiry for a transaction's grants. A spent grant is not in the state, so the auditor checks that it was given.
+    /// </summary>
+    public Refusal? StageExpiry(GrantExpiryChanged entry)
     {
         foreach (var (holder, original, giver) in entry.Grants)
         {
@@ -284,7 +118,7 @@ internal sealed partial class BlockOverlay
             }
 
             var grant = Grants.Find(holder, new Grant(entry.Id, original, giver, default, default));
-            if (grant.ExpiresAt <= time || grant.ExpiresAt == entry.ExpiresAt)
+            if (grant.ExpiresAt <= Time || grant.ExpiresAt == entry.ExpiresAt)
             {
                 return GrantRefusals.NoChange(holder, grant);
             }
@@ -295,53 +129,10 @@ internal sealed partial class BlockOverlay
         return null;
     }
 
-    private Refusal? RefusalOfParties(AccountId holderId, AccountId giverId) =>
-        !Accounts.TryGet(holderId, out var holder) ? GrantRefusals.Apart(holderId, Key)
-        : !Accounts.TryGet(giverId, out var giver) ? GrantRefusals.Apart(giverId, Key)
-        : holder.NormalSide == NormalSide.Debit ? GrantRefusals.DebitNormal(holderId)
-        : holder.Asset != giver.Asset ? Refusals.AssetMismatch(giver, holder)
-        : null;
-
-    private static Refusal? RefusalOfChanges(ReadOnlySpan<GrantChange> changes)
-    {
-        var draws = 0;
-        foreach (ref readonly var change in changes)
-        {
-            draws += change.Kind == GrantChangeKind.Drawn ? 1 : 0;
-        }
-
-        return draws > Grant.MaxDrawsPerTransaction ? GrantRefusals.TooManyDraws(draws) : null;
-    }
-
-    /// <summary>Sets the staged accounts' granted amounts, and checks that all lapses fit their totals: a lapse must not fail.</summary>
-    private Refusal? CheckRoomForLapses()
-    {
-        foreach (var account in Accounts.Staged)
-        {
-            var id = account.Id;
-            var left = new Amount(Grants.StagedOf(id).Left);
-            var given = new Amount(Grants.GivenBy(id));
-            account.Granted = left.Value;
-            if (!account.FitsDebit(left))
-            {
-                Lacking = new AccountSide(id, IsDebit: true);
-                return GrantRefusals.Overflow(id, "debits", account.MayDebit(left));
-            }
-
-            if (!account.FitsCredit(given))
-            {
-                Lacking = new AccountSide(id, IsDebit: false);
-                return GrantRefusals.Overflow(id, "credits", account.MayCredit(given));
-            }
-        }
-
-        return null;
-    }
-
     /// <summary>Spends a reservation's draws in order, as far as its transfers are posted. Returns it with the draws that remain.</summary>
     /// <param name="posted">The transfers that are posted; null for none.</param>
     /// <param name="releasedAt">The date on which the other draws return to their grants; null if they stay reserved.</param>
-    private Reservation StageDraws(Reservation reservation, TransferList? posted, Timestamp? releasedAt)
+    public Reservation StageDraws(Reservation reservation, TransferList? posted, Timestamp? releasedAt)
     {
         if (reservation.Draws is not { } draws)
         {
@@ -379,7 +170,8 @@ internal sealed partial class BlockOverlay
         return reservation with { Draws = kept.Count == 0 ? null : new ValueList<GrantChange>(kept) };
     }
 
-    private Refusal? RefusalOfClosing(AccountId id)
+    /// <summary>The refusal to close an account that holds grants, or that a lapse may still credit; null for any other.</summary>
+    public Refusal? RefusalOfClosing(AccountId id)
     {
         if (Grants.Of(id).Count > 0)
         {
@@ -387,5 +179,226 @@ internal sealed partial class BlockOverlay
         }
 
         return Grants.GivenBy(id) > 0 ? GrantRefusals.GaveGrants(id) : null;
+    }
+
+    private Refusal? StageTransfer(int number, in Transfer transfer, TransactionEntry? entry, ReadOnlySpan<GrantChange> listed)
+    {
+        if (Grants.FirstDueOf(transfer.Debit, Time) is { } due && !MayDrawExpired(transfer.Debit))
+        {
+            return GrantRefusals.Due(transfer.Debit, due);
+        }
+
+        if (entry is TransactionPosted { Reverses: { } original } && listed is [{ Kind: GrantChangeKind.Drawn } reversed])
+        {
+            // An original that did not give the grant has restored it.
+            var tooNew = original == reversed.Transaction
+                ? null
+                : block.Use(StoreFeature.RepeatedChargeback, GrantRefusals.RepeatedChargeback(original));
+            return tooNew ?? StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), FundsRules.IsPassedBy(entry));
+        }
+
+        var permanent = entry is { Original: null } ? Draw(number, transfer, entry is TransactionReserved) : transfer.Amount.Value;
+        if (block.StageAccount(transfer.Debit) is { } debit)
+        {
+            debit.TakesPermanentMoney |= permanent > 0;
+            debit.Draws |= permanent < transfer.Amount.Value;
+        }
+
+        if (listed is [{ Kind: GrantChangeKind.Given }, ..] && permanent < transfer.Amount.Value)
+        {
+            return GrantRefusals.GiverDraws(number, transfer.Debit);
+        }
+
+        if (listed.IsEmpty)
+        {
+            return null;
+        }
+
+        return (entry, listed[0].Kind) switch
+        {
+            (TransactionPosted { Reverses: null }, GrantChangeKind.Given) => StageGift(number, transfer, entry, listed[0].ExpiresAt),
+            (TransactionPosted { Reverses: not null }, GrantChangeKind.Returned) => StageReturns(transfer, listed, entry.EffectiveAt),
+            _ => null,
+        };
+    }
+
+    /// <summary>True if the staged entry replaces a reservation of this holder, and so may draw the amounts that it released.</summary>
+    private bool MayDrawExpired(AccountId holder) => block.Replaced?.Transfers.Any(released => released.Debit == holder) == true;
+
+    /// <summary>Takes a debit from its account's grants in order. Returns the part that they do not cover.</summary>
+    private UInt128 Draw(int number, in Transfer transfer, bool reserves)
+    {
+        var rest = transfer.Amount.Value;
+        while (rest > 0 && Grants.StagedOf(transfer.Debit).Next is { } grant)
+        {
+            var drawn = UInt128.Min(rest, grant.Left.Value);
+            rest -= drawn;
+            var after = grant with
+            {
+                Left = new Amount(grant.Left.Value - drawn),
+                Reserved = new Amount(grant.Reserved.Value + (reserves ? drawn : 0)),
+
+                // A release that a successor draws whole must not date a later lapse.
+                ReturnedAt = drawn < grant.Left.Value ? grant.ReturnedAt : default,
+            };
+            Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, new Amount(drawn)));
+        }
+
+        return rest;
+    }
+
+    private Refusal? StageGift(int number, in Transfer transfer, TransactionEntry entry, Timestamp expiry)
+    {
+        var given = new GrantChange(number, GrantChangeKind.Given, entry.Id, expiry, transfer.Debit, transfer.Amount);
+        if (entry.Additions is { Total: not null } || entry.Additions?.Formulas?.Any(formula => formula.Transfer == number) == true)
+        {
+            return new Refusal(RefusalCode.AgainstGrant, CommandSyntax.ComputedGrant);
+        }
+
+        if (expiry <= Time)
+        {
+            return GrantRefusals.Expired(number, expiry, Time);
+        }
+
+        if (RefusalOfParties(transfer.Credit, transfer.Debit) is { } refusal)
+        {
+            return refusal;
+        }
+
+        // An earlier transfer of the transaction may have given the same grant.
+        var held = Grants.StagedOf(transfer.Credit);
+        var grant = held.At(Grant.Of(given)) ?? Grant.Of(given);
+        if (grant.IsSpent && held.Count >= Grant.MaxGrantsPerAccount)
+        {
+            return GrantRefusals.TooManyGrants(transfer.Credit);
+        }
+
+        Grants.Stage(transfer.Credit, grant with { Left = new Amount(grant.Left.Value + transfer.Amount.Value) }, given);
+        return null;
+    }
+
+    /// <summary>Takes a reversal from its grant. The part beyond the amount left is charged: it takes permanent money.</summary>
+    private Refusal? StageReversal(int number, in Transfer transfer, Grant grant, bool mayCharge)
+    {
+        if (grant.Giver != transfer.Credit || block.StageAccount(transfer.Debit) is not { } holder)
+        {
+            return GrantRefusals.NoReversal(number);
+        }
+
+        if (grant.ExpiresAt <= Time)
+        {
+            return GrantRefusals.ReversalOfExpired(transfer.Debit, grant);
+        }
+
+        var taken = UInt128.Min(transfer.Amount.Value, grant.Left.Value);
+        if (taken < transfer.Amount.Value)
+        {
+            if (!mayCharge)
+            {
+                return GrantRefusals.MoreThanLeft(transfer, grant, block.AssetOf(transfer));
+            }
+
+            Grants.StageCharge(transfer.Debit, grant, Grants.ChargeOf(transfer.Debit, grant) + (transfer.Amount.Value - taken));
+        }
+
+        holder.Draws = true;
+        var after = grant with { Left = new Amount(grant.Left.Value - taken) };
+        Grants.Stage(transfer.Debit, after, grant.Change(number, GrantChangeKind.Drawn, transfer.Amount));
+        return null;
+    }
+
+    // The original is not known here, so the auditor checks that it drew these amounts.
+    private Refusal? StageReturns(in Transfer transfer, ReadOnlySpan<GrantChange> returns, Timestamp date)
+    {
+        var holder = transfer.Credit;
+        var rest = transfer.Amount.Value;
+        foreach (ref readonly var change in returns)
+        {
+            if (change.Kind != GrantChangeKind.Returned || change.Amount.Value > rest || change.Giver == holder)
+            {
+                return GrantRefusals.NoReturn(change.Transfer);
+            }
+
+            if (RefusalOfParties(holder, change.Giver) is { } refusal)
+            {
+                return refusal;
+            }
+
+            // The giver need not be an account of the refund.
+            var giver = block.Existing(change.Giver);
+            var held = block.HeldOf(change.Giver).Credits;
+            var room = UInt128.MaxValue - giver.Totals.CreditsPosted.Value - giver.Totals.CreditsPending.Value - Grants.GivenBy(giver.Id);
+            if (giver.Status == AccountStatus.Closed)
+            {
+                return GrantRefusals.GiverClosed(change);
+            }
+
+            if (room - held < change.Amount.Value)
+            {
+                return GrantRefusals.Overflow(giver.Id, "credits", isHeld: room >= change.Amount.Value);
+            }
+
+            rest -= change.Amount.Value;
+            Grants.Stage(holder, Return(holder, change, change.Amount.Value, date), change);
+        }
+
+        return null;
+    }
+
+    /// <summary>Repays a grant's charge with an amount that returns to it. Returns the grant with the rest of that amount.</summary>
+    private Grant Return(AccountId holder, in GrantChange change, UInt128 amount, Timestamp date)
+    {
+        var grant = Grants.Find(holder, change);
+        var charge = amount == 0 ? UInt128.Zero : Grants.ChargeOf(holder, grant);
+        var repaid = UInt128.Min(amount, charge);
+        if (repaid > 0)
+        {
+            Grants.StageCharge(holder, grant, charge - repaid);
+        }
+
+        return grant.Return(amount - repaid, date);
+    }
+
+    private Refusal? RefusalOfParties(AccountId holderId, AccountId giverId) =>
+        !Accounts.TryGet(holderId, out var holder) ? GrantRefusals.Apart(holderId, block.Key)
+        : !Accounts.TryGet(giverId, out var giver) ? GrantRefusals.Apart(giverId, block.Key)
+        : holder.NormalSide == NormalSide.Debit ? GrantRefusals.DebitNormal(holderId)
+        : holder.Asset != giver.Asset ? Refusals.AssetMismatch(giver, holder)
+        : null;
+
+    private static Refusal? RefusalOfChanges(ReadOnlySpan<GrantChange> changes)
+    {
+        var draws = 0;
+        foreach (ref readonly var change in changes)
+        {
+            draws += change.Kind == GrantChangeKind.Drawn ? 1 : 0;
+        }
+
+        return draws > Grant.MaxDrawsPerTransaction ? GrantRefusals.TooManyDraws(draws) : null;
+    }
+
+    /// <summary>Sets the staged accounts' granted amounts, and checks that all lapses fit their totals: a lapse must not fail.</summary>
+    private Refusal? CheckRoomForLapses()
+    {
+        foreach (var account in Accounts.Staged)
+        {
+            var id = account.Id;
+            var left = new Amount(Grants.StagedOf(id).Left);
+            var given = new Amount(Grants.GivenBy(id));
+            account.Granted = left.Value;
+            if (!account.FitsDebit(left))
+            {
+                block.Lacking = new AccountSide(id, IsDebit: true);
+                return GrantRefusals.Overflow(id, "debits", account.MayDebit(left));
+            }
+
+            if (!account.FitsCredit(given))
+            {
+                block.Lacking = new AccountSide(id, IsDebit: false);
+                return GrantRefusals.Overflow(id, "credits", account.MayCredit(given));
+            }
+        }
+
+        return null;
     }
 }
