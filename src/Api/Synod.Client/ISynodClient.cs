@@ -97,14 +97,11 @@ public partial interface ISynodClient
 
     /// <summary>
     /// Permanently closes a ledger's books for the time before a date. The ledger then refuses postings with an earlier effective date. It
-    /// is safe to retry.
+    /// is safe to retry, also after a later period was closed.
     /// </summary>
-    /// <param name="before">The first instant that stays open.</param>
-    /// <returns>The ledger, with the date in <see cref="LedgerDetails.ClosedBefore"/>.</returns>
-    /// <exception cref="SynodProblemException">
-    /// <para><see cref="ProblemCodes.PeriodClosed"/>: the books are already closed up to a later date.</para>
-    /// <para><see cref="ProblemCodes.EffectiveInFuture"/>: the date is in the future.</para>
-    /// </exception>
+    /// <param name="before">The first instant that stays open, unless the books are closed further already.</param>
+    /// <returns>The ledger, with the latest date that was closed in <see cref="LedgerDetails.ClosedBefore"/>.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.EffectiveInFuture"/>: the date is in the future.</exception>
     /// <exception cref="SynodOutcomeUnknownException">
     /// Some or all shards may have closed their books. Call again to complete the closing.
     /// </exception>

@@ -85,7 +85,7 @@ public partial class Scenario
         await bank.PayAsync("my:2", 1, Dated(February)).Is(201);
         await bank.PostAsync(Reverse, $$"""{"id": "my:back", {{january}}}""").Refuses("422 period-closed");
         await MarkAsync(bank, "my:order", """{"reconciled": "yes"}""").Is(200, "revision=1");
-        await bank.PutAsync("closed", """{"before": "2026-01-01T00:00:00Z"}""").Refuses("422 period-closed");
+        await bank.PutAsync("closed", """{"before": "2026-01-01T00:00:00Z"}""").Is(200, "closedBefore=" + February);
         await bank.PutAsync("closed", """{"before": "2200-01-01T00:00:00Z"}""").Refuses("422 effective-in-future");
         await bank.PutAsync("/v1/ledgers/nobody/closed", """{"before": "2026-02"}""").Refuses("404 ledger-not-found");
     });

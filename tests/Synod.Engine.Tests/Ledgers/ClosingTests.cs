@@ -82,7 +82,10 @@ public class ClosingTests
         Assert.Equal(
             RefusalCode.EffectiveInFuture, Refusal(await bank.Ledger.CloseBooksAsync(new Timestamp(now.Microseconds + 1), default)));
         await bank.Ledger.CloseBooksAsync(now, default);
-        Assert.Equal(RefusalCode.PeriodClosed, Refusal(await bank.Ledger.CloseBooksAsync(new Timestamp(1), default)));
+
+        Assert.True(Assert.IsType<CommandResult.Done>(await bank.Ledger.CloseBooksAsync(new Timestamp(1), default)).IsRepeat);
+        var head = await bank.Ledger.Shards[0].RunAsync(ReadHead.Instance, default);
+        Assert.Equal((now, now), (head.Closing.Before, head.Closing.SettledBefore));
     }
 
     [Fact]

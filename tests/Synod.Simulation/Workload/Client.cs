@@ -76,10 +76,10 @@ internal sealed partial class Client
         IsDone = true;
     });
 
-    /// <summary>Closes the books for two of the dates that transactions have, without retries.</summary>
+    /// <summary>Closes the books for two of the dates that transactions have, and for the first again, without retries.</summary>
     public void RunClosings() => _process.Run(async () =>
     {
-        foreach (var before in new Timestamp[] { new('1'), new('4') })
+        foreach (var before in new Timestamp[] { new('1'), new('4'), new('1') })
         {
             await ThinkAsync();
             await CallAsync(

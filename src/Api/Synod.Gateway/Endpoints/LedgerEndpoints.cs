@@ -55,10 +55,7 @@ internal static class LedgerEndpoints
             Tag = Tag,
             Summary = "Permanently closes the books for the time before a date",
             Body = ("ClosingRequest", () => LedgerInput.Closing),
-            Problems =
-            [
-                ProblemType.LedgerNotFound, ProblemType.EffectiveInFuture, ProblemType.PeriodClosed, ProblemType.OutcomeUnknown,
-            ],
+            Problems = [ProblemType.LedgerNotFound, ProblemType.EffectiveInFuture, ProblemType.OutcomeUnknown],
         });
         routes.MapPost("/v1/clock/accept", AcceptClockAsync).Produces<AcceptedClock>().Document(new()
         {

@@ -36,12 +36,11 @@ internal readonly ref partial struct CommandDecider
     {
         var closing = overlay.Closing;
         var reached = close.IsSettled ? closing.SettledBefore : closing.Before;
-        if (close.Before > reached)
-        {
-            return Decision.Try(new BooksClosed(Time, close.Before, close.IsSettled));
-        }
 
-        return close.Before == reached ? Decision.Repeated(closing.Index) : Decision.Refused(Refusals.ClosedFurther(reached));
+        // A later closing includes this one.
+        return close.Before <= reached
+            ? Decision.Repeated(closing.Index)
+            : Decision.Try(new BooksClosed(Time, close.Before, close.IsSettled));
     }
 
     /// <summary>The entry that creates a transaction, if the other shards' votes are valid.</summary>

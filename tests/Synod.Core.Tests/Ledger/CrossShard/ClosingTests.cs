@@ -43,8 +43,8 @@ public class ClosingTests
         {
             Assert.IsType<Outcome.Repeated>(_ledger[0].Do(first));
             Assert.IsType<Outcome.Repeated>(_ledger[0].Do(second));
-            Assert.Equal(RefusalCode.PeriodClosed, _ledger[0].Refusal(first with { Before = Make.At(4) }));
-            Assert.Equal(RefusalCode.PeriodClosed, _ledger[0].Refusal(second with { Before = Make.At(4) }));
+            Assert.IsType<Outcome.Repeated>(_ledger[0].Do(first with { Before = Make.At(4) }));
+            Assert.IsType<Outcome.Repeated>(_ledger[0].Do(second with { Before = Make.At(4) }));
             _ledger.Next();
         }
 
