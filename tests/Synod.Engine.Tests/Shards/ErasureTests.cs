@@ -73,10 +73,50 @@ public class ErasureTests
 
         var refusals = results.Select(result => Assert.IsType<CommandResult.Refused>(result).Why).ToArray();
         Assert.Equal([RefusalCode.AccountChanged, RefusalCode.MetadataChanged], refusals.Select(why => why.Code));
-        Assert.EndsWith("needs the revision, 3.", refusals[0].Detail, StringComparison.Ordinal);
+        Assert.EndsWith("needs the revision, 4.", refusals[0].Detail, StringComparison.Ordinal);
         Assert.Empty(Finds(machine, "Lovelace", "Charles"));
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(ofAccount with { Metadata = null, Status = AccountStatus.Frozen }));
         Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(ofAccount));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_change_that_has_read_the_account_before_its_erasure_is_refused(int shards)
+    {
+        await using var machine = new Machine();
+        var server = await StartAsync(machine, shards);
+        var terms = new ChangeAccount(Ada.Account!.Value, null) { Status = AccountStatus.Frozen, DebitLimits = [new(default, new(7))] };
+        await server.SubmitOneAsync(terms);
+        var read = await FindAdaAsync(server);
+        await EraseAsync(server, Ada);
+
+        var result = await server.SubmitOneAsync(new ChangeAccount(read.Account.Id, read.Account.Revision) { Metadata = read.Metadata });
+
+        Assert.Equal(RefusalCode.AccountChanged, Assert.IsType<CommandResult.Refused>(result).Why.Code);
+        Assert.Empty(Finds(machine, "Lovelace"));
+        Assert.True(Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(terms)).IsRepeat);
+    }
+
+    [Fact]
+    public async Task A_change_that_copies_the_metadata_during_its_erasure_is_erased_too()
+    {
+        await using var machine = new Machine();
+        var server = await StartAsync(machine);
+        var copy = new ChangeAccount(Ada.Account!.Value, 3) { Metadata = MetadataOf("alias", "Lady Lovelace") };
+        CommandResult? meanwhile = null;
+        machine.Stores[0].BeforeWrite = async (shard, slot, _) =>
+        {
+            if (meanwhile is null && machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
+            {
+                meanwhile = await server.SubmitOneAsync(copy);
+            }
+        };
+
+        Assert.Equal((4, 0), await EraseAsync(server, Ada));
+
+        Assert.IsType<CommandResult.Done>(meanwhile);
+        Assert.Empty(Finds(machine, "Lovelace"));
     }
 
     [Fact]
@@ -86,7 +126,7 @@ public class ErasureTests
         var server = await StartAsync(machine);
         await EraseAsync(server, Ada);
 
-        await server.SubmitOneAsync(new ChangeAccount(Ada.Account!.Value, 3) { Metadata = MetadataOf("name", "Augusta") });
+        await server.SubmitOneAsync(new ChangeAccount(Ada.Account!.Value, 4) { Metadata = MetadataOf("name", "Augusta") });
         Assert.Equal("Augusta", (await FindAdaAsync(server)).Metadata!.Pairs[0].Value);
 
         Assert.Equal((4, 0), await EraseAsync(server, Ada));

@@ -57,15 +57,11 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
             missing.UnionWith(left.Missing);
             retired.UnionWith(left.Retired.Values);
             erased.UnionWith(entries);
-            if (owner.Transaction is null)
-            {
-                break;
-            }
 
-            // A concurrent metadata update copies the key-value pairs of the previous version into a new entry. So look for new entries,
-            // and erase them too.
+            // A concurrent change may have copied the erased pairs into a new entry. So look for new entries, and erase them too.
+            var end = owner.Account is { } account ? await RaiseRevisionAsync(account) : ulong.MaxValue;
             var current = await EntriesOfAsync(owner, CancellationToken.None);
-            entries = [.. current!.Except(erased)];
+            entries = [.. current!.Where(entry => entry < end).Except(erased)];
         }
 
         try
@@ -78,6 +74,29 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
         }
 
         return new MetadataErasure(erased.Count, [.. missing]) { RetiredAcceptors = retired.Count == 0 ? null : [.. retired] };
+    }
+
+    /// <summary>
+    /// Raises an account's revision once no read returns its metadata. A change that is based on an earlier read is then refused.
+    /// </summary>
+    /// <returns>The position in the tree from which no entry can be such a change.</returns>
+    private async ValueTask<ulong> RaiseRevisionAsync(AccountId account)
+    {
+        // A consortium's orders have no such command.
+        if (shard.Role.Consortium is not null)
+        {
+            return _chain.Read(state => state.TreeSize);
+        }
+
+        var results = await shard.SubmitAsync([ErasedMetadata.RaiseRevisionOf(account)], default, CancellationToken.None);
+        return results[0] switch
+        {
+            CommandResult.Done done => done.Place.Index,
+            CommandResult.Failed { Why: var why } => throw why,
+
+            // The ledger is sealed, so it refuses the clients' changes too.
+            _ => _chain.Read(state => state.TreeSize),
+        };
     }
 
     private async ValueTask<Unerased> RecordAndEraseAsync(MetadataOwner owner, IReadOnlyList<ulong> entries)

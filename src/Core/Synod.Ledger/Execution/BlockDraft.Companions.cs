@@ -58,12 +58,7 @@ public sealed partial class BlockDraft
     private void AddUnfreezing(Companions companions, AccountId id)
     {
         var index = NextIndex + (ulong)companions.Before.Count;
-        var account = Overlay.Existing(id);
-        var unfreezing = new AccountChanged(
-            Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, AccountStatus.Open, null)
-        {
-            DebitLimits = Overlay.LimitRules.LimitsOf(id),
-        };
+        var unfreezing = Overlay.AccountRules.NextRevisionOf(id) with { Status = AccountStatus.Open };
         companions.Before.Add(unfreezing);
         companions.After.Add(unfreezing with { Revision = unfreezing.Revision + 1, Before = index, Status = AccountStatus.Frozen });
     }

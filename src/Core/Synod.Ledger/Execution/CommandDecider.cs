@@ -25,6 +25,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         ChangeGrant change => Decide(change),
         OpenAccount open => Decide(open),
         ChangeAccount change => Decide(change),
+        RaiseRevision raise => Decision.Try(overlay.AccountRules.NextRevisionOf(raise.Id)),
         CreateLedger create => Decide(create),
         ChangeLedgerState change => Decide(change),
         ChangeShardState change => Decide(change),

@@ -1,11 +1,14 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// Refuses to put new metadata in the place of erased metadata, unless the change names a revision. A change has no id, so a late retry
-/// of an unconditional one would write the erased values back.
+/// Keeps clients from writing erased metadata back. New metadata in its place needs a revision, since a change has no id, and a late retry
+/// looks like a new one. An erasure also raises an account's revision, since a client may have read the metadata just before it.
 /// </summary>
 public static class ErasedMetadata
 {
+    /// <summary>The command that refuses all changes which name a revision from before an account's erasure.</summary>
+    public static Command RaiseRevisionOf(AccountId id) => new RaiseRevision(id);
+
     /// <summary>
     /// The refusal of a consortium member's command; null for none. Only that member has the metadata, so it checks before it signs.
     /// </summary>

@@ -13,7 +13,8 @@ internal static class RequestTypes
     private static readonly Type[] Scalars =
         [typeof(string), typeof(Guid), typeof(TimeSpan), typeof(DateOnly), typeof(UInt128), typeof(byte[]), typeof(ReadOnlyMemory<byte>)];
 
-    private static readonly Type[] Commands = [.. typeof(Command).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Command)))];
+    private static readonly Type[] Commands =
+        [.. typeof(Command).Assembly.GetExportedTypes().Where(type => type.IsSubclassOf(typeof(Command)))];
 
     /// <exception cref="NotSupportedException"><see cref="RequestSchema"/> cannot check one of the types.</exception>
     public static Type[] OfShards()

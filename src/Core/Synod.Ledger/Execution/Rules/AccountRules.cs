@@ -5,6 +5,17 @@ internal readonly struct AccountRules(BlockOverlay block)
 {
     private AccountOverlay Accounts => block.Accounts;
 
+    /// <summary>A change that keeps all terms of an account, and only raises its revision.</summary>
+    public AccountChanged NextRevisionOf(AccountId id)
+    {
+        var account = block.Existing(id);
+        var before = account.Change?.Index ?? account.OpenedAt;
+        return new AccountChanged(block.Time, id, account.Revision + 1, before, account.Overdraft, account.Status, Metadata: null)
+        {
+            DebitLimits = block.LimitRules.LimitsOf(id),
+        };
+    }
+
     /// <summary>The refusal of a change to an account; null if it is allowed.</summary>
     public Refusal? RefusalOf(AccountChanged entry)
     {
