@@ -57,7 +57,7 @@ public sealed class BudgetServiceTests : IDisposable
     }
 
     [Fact]
-    public async Task An_extra_a_reset_and_a_warning_outlive_an_erasure_a_backup_and_a_restore()
+    public async Task A_limit_outlives_an_erasure_and_its_extra_reset_and_warning_a_backup_and_a_restore()
     {
         ChangeAccount reset;
         await using (var app = await ClockedApplication.StartAsync(_scratch.Data, _clock, Bank))
@@ -65,10 +65,10 @@ public sealed class BudgetServiceTests : IDisposable
             var end = (await OpenAsync(app.Client, Weekly with { WarnAtPercent = 50 })).DebitLimits![0].ResetsAt;
             Assert.True(Metadata.TryCreate([new("name", "Ada")], out var name, out _));
             await app.Client.ChangeAccountAsync(Bank.Name, new(Ada, 1) { Metadata = name });
-            reset = new(Ada, 2) { ThisPeriod = new(LimitPeriod.Week, end) { Extra = new(20), Reset = true } };
+            Assert.Equal(1, (await app.Client.EraseMetadataAsync(Bank.Name, new(Ada))).Entries);
+            reset = new(Ada, 3) { ThisPeriod = new(LimitPeriod.Week, end) { Extra = new(20), Reset = true } };
             await app.Client.ChangeAccountAsync(Bank.Name, reset);
             await app.Client.SubmitAsync(Bank.Name, Pay("first", 60));
-            Assert.Equal(1, (await app.Client.EraseMetadataAsync(Bank.Name, new(Ada))).Entries);
         }
 
         await Following.RunAsync("", $"backup --data {_scratch.Data} -o {_scratch["backup"]} --key-kept-elsewhere");
