@@ -10,7 +10,7 @@ const NAMES = { day: 'Daily limit', week: 'Weekly limit', month: 'Monthly limit'
 export const PERIODS = Object.keys(NAMES);
 export const WEEKDAYS = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'];
 
-/** @typedef {Pick<Api.DebitLimit, 'amount' | 'used' | 'extra' | 'warnAtPercent'>} Use */
+/** @typedef {Pick<Api.DebitLimit, 'amount' | 'used' | 'extra' | 'warnAtPercent' | 'warnAtPercents'>} Use */
 
 /** @param {string} per */
 export const limitName = per => NAMES[per] ?? `Limit per ${per}`;
@@ -38,23 +38,27 @@ export function firstDayOf({ per, resetsAt, startDay }) {
   return start < last ? start : last;
 }
 
-/** @param {Use} limit Whether it is used up, or has reached the share at which it warns. */
+/** @param {Pick<Use, 'warnAtPercent' | 'warnAtPercents'>} [limit] The shares at which it warns, in rising order. */
+export const thresholdsOf = limit => limit?.warnAtPercents ?? (limit?.warnAtPercent ? [limit.warnAtPercent] : []);
+
+/** @param {Use} limit Whether it is used up, or has reached a share at which it warns. */
 export function limitLevel(limit) {
   if (roomOf(limit) === 0n) {
     return 'reached';
   }
 
-  const { used, warnAtPercent } = limit;
-  return typeof warnAtPercent === 'number' && BigInt(used) * 100n >= BigInt(warnAtPercent) * allowanceOf(limit) ? 'warning' : null;
+  return thresholdsOf(limit).some(percent => BigInt(limit.used) * 100n >= BigInt(percent) * allowanceOf(limit)) ? 'warning' : null;
 }
 
 /** @param {Use} limit */
 export const limitTag = limit => limitLevel(limit) && h('span.tag.doubt', limitLevel(limit));
 
 /** @param {Api.LimitTerms} limit Its start day and its warning, as far as it has them. */
-export function termsText({ per, startDay, warnAtPercent }) {
+export function termsText(limit) {
+  const { per, startDay } = limit;
+  const percents = thresholdsOf(limit).join('% and ');
   const start = per === 'week' ? `from ${WEEKDAYS[(startDay ?? 1) - 1]}` : startDay && `from day ${startDay}`;
-  return [start, warnAtPercent && `warns at ${warnAtPercent}%`].filter(Boolean).join(', ');
+  return [start, percents && `warns at ${percents}%`].filter(Boolean).join(', ');
 }
 
 /**

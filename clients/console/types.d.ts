@@ -20,7 +20,7 @@ declare namespace Api {
   type Ledger = Schemas['Ledger'];
   type LedgerWithHeads = Schemas['LedgerWithHeads'];
   /** The terms of a limit, of any period. */
-  type LimitTerms = Pick<DebitLimit, 'amount' | 'startDay' | 'warnAtPercent'> & { per: string };
+  type LimitTerms = Pick<DebitLimit, 'amount' | 'startDay' | 'warnAtPercent' | 'warnAtPercents'> & { per: string };
   type ListedGrant = GrantList['grants'][number];
   type MovedTransaction = Schemas['MovedTransaction'];
   type Problem = Schemas['ItemProblem'] & { status: number };

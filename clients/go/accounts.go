@@ -60,7 +60,7 @@ func (l *Ledger) ChangeAccount(ctx context.Context, id string, change AccountCha
 
 // Limit returns the limit's terms without its use, so that a change of one limit can send the others back.
 func (u DebitLimitUsage) Limit() DebitLimit {
-	limit := DebitLimit{Per: u.Per, Amount: u.Amount, WarnAtPercent: u.WarnAtPercent}
+	limit := DebitLimit{Per: u.Per, Amount: u.Amount, WarnAtPercent: u.WarnAtPercent, WarnAtPercents: u.WarnAtPercents}
 	if u.StartDay != 0 {
 		limit.StartDay = &u.StartDay
 	}

@@ -41,16 +41,18 @@ export default [{
   ledger: { shards: 4, timeZone: daytimeZone() },
   async run({ gives, fails }) {
     await gives(['transactions.submit', payment('top-up', '900')]);
-    await gives(['accounts.change', 'ada', { debitLimits: [WEEK, { ...MONTH, startDay: 31 }] }],
-      { debitLimits: [{ ...WEEK, used: '0', extra: '0', left: '100' }, { ...MONTH, startDay: 31, warnAtPercent: null }] });
+    const month = { ...MONTH, startDay: 31, warnAtPercents: [99, 100] };
+    await gives(['accounts.change', 'ada', { debitLimits: [WEEK, month] }],
+      { debitLimits: [{ ...WEEK, used: '0', extra: '0', left: '100' }, { ...month, warnAtPercent: null }] });
     await gives(['transactions.submit', spending('a', '79')]);
     await gives(['accounts.list', { limitUsedPercent: 80 }], []);
     await gives(['transactions.submit', spending('b', '1')]);
 
     const debitLimit = { ...WEEK, account: 'ada', asset: 'EUR/2', used: '80', extra: '0', left: '20' };
-    await gives(['events', 1, { after: 'start', kind: ['limit-warning'] }], [{ subject: 'ada', data: { debitLimit } }]);
+    const warning = (/** @type {object} */ cause) => ({ subject: 'ada', data: { debitLimit: { ...debitLimit, ...cause } } });
     await fails(['transactions.submit', spending('c', '21')], { ...exceeded, problem: { debitLimit } });
     await fails(['transactions.submitMany', [spending('c', '21')]], { error: 'items-failed', results: [{ problem: { debitLimit } }] });
+    await gives(['events', 2, { after: 'start', kind: ['limit-warning'] }], [{ reachedPercent: 80 }, { hasRefused: true }].map(warning));
     for (const limitUsedPercent of [0, 80]) {
       await gives(['accounts.list', { limitUsedPercent }], [{ id: 'ada', debitLimits: [{ ...WEEK, left: '20' }, { used: '80' }] }]);
     }

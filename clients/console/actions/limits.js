@@ -6,8 +6,10 @@ import { beforeAndAfter } from '../dialog.js';
 import { choice, field, h, InputError } from '../dom.js';
 import { checkbox } from '../fields.js';
 import { amount, readMoney, time, typed, unit } from '../format.js';
-import { debitNormalNotice, extraOf, limitName, limitText, PERIODS, roomOf, WEEKDAYS } from '../limits.js';
+import { debitNormalNotice, extraOf, limitName, limitText, PERIODS, roomOf, thresholdsOf, WEEKDAYS } from '../limits.js';
 import { unchanged } from './current.js';
+
+const MAX_THRESHOLDS = 10;
 
 /** @typedef {{per: string, old?: Api.DebitLimit, wanted?: Api.LimitTerms}} Change */
 
@@ -61,7 +63,7 @@ function fieldsOf(per, asset, old) {
   const weekdays = WEEKDAYS.map((name, i) => [String(i + 1), name]);
   return h('div.row.limit', { role: 'group', 'aria-label': `Each ${per}` },
     field(`${limitName(per)} in ${unit(asset)}`, { name: per, value: old && typed(old.amount, asset), inputmode: 'decimal' }),
-    numberField('Warn at % used', 'warnAtPercent', old?.warnAtPercent, 100),
+    field('Warn at % used', { name: `${per}.warnAtPercent`, value: thresholdsOf(old).join(', '), placeholder: '50, 80, 100' }),
     per === 'week' && choice('Week begins on', 'week.startDay', weekdays, String(old?.startDay ?? 1)),
     per === 'month' && numberField('Month begins on day', 'startDay', old?.startDay, 31));
 }
@@ -73,17 +75,29 @@ function fieldsOf(per, asset, old) {
 function readLimit(values, per, asset, old) {
   const day = Number(values.get(`${per}.startDay`));
   const startDay = day > 1 ? day : undefined;
-  const warnAtPercent = Number(values.get(`${per}.warnAtPercent`)) || undefined;
+  const percents = readPercents(values.get(`${per}.warnAtPercent`) ?? '');
+  const warnAtPercents = percents.length > 0 ? percents : undefined;
   const text = values.get(per);
   if (text !== null) {
-    return { ...old && withoutUse(old), per, amount: String(readMoney(text, asset)), startDay, warnAtPercent };
+    const minorUnits = String(readMoney(text, asset));
+    return { ...old && withoutUse(old), per, amount: minorUnits, startDay, warnAtPercent: undefined, warnAtPercents };
   }
 
-  if (!old && (startDay || warnAtPercent)) {
+  if (!old && (startDay || warnAtPercents)) {
     throw new InputError(`Enter the amount of the ${limitName(per).toLowerCase()}.`);
   }
 
   return undefined;
+}
+
+/** @param {string} text Percentages, separated by commas or spaces. */
+function readPercents(text) {
+  const words = text.split(/[\s,%]+/).filter(Boolean);
+  if (words.length > MAX_THRESHOLDS || !words.every(word => /^([1-9][0-9]?|100)$/.test(word))) {
+    throw new InputError(`Enter up to ${MAX_THRESHOLDS} whole percentages from 1 to 100 to warn at, such as 50, 80, 100.`);
+  }
+
+  return [...new Set(words.map(Number))].sort((one, other) => one - other);
 }
 
 /**
@@ -94,7 +108,7 @@ const withoutUse = limit => Object.assign({}, limit, { used: undefined, extra: u
 
 /** @param {Change} change */
 const isChanged = ({ old, wanted }) =>
-  old?.amount !== wanted?.amount || old?.startDay !== wanted?.startDay || old?.warnAtPercent !== wanted?.warnAtPercent;
+  old?.amount !== wanted?.amount || old?.startDay !== wanted?.startDay || thresholdsOf(old).join() !== thresholdsOf(wanted).join();
 
 /** @type {(change: Change, asset: string) => Child} */
 function effectsOf({ per, old, wanted }, asset) {

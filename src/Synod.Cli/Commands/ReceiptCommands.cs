@@ -269,6 +269,8 @@ internal static class ReceiptText
         DayBegun day => $"a day for debit limits begins, and ends at {day.DayEndsAt}",
         LimitPeriodSet set => $"the {LimitPeriods.NameOf(set.Per)} of the debit limit of account {set.Id} ends at {set.EndsAt}",
         LimitsPassed passed => $"transaction {passed.Id} passes debit limits, and does not count",
+        LimitWarned { Limit: { HasRefused: true } limit } =>
+            $"the debit limit of account {limit.Account} for the {LimitPeriods.NameOf(limit.Per)} has refused a transaction",
         LimitWarned warned => $"account {warned.Limit.Account} is near its debit limit for the {LimitPeriods.NameOf(warned.Limit.Per)}",
         BooksClosed closed => $"the books were closed before {closed.Before}",
         SettingChanged changed => $"the setting {changed.Name} was changed",

@@ -14,7 +14,7 @@ internal static class LimitTexts
             $"resets {calendar.Show(limit.ResetsAt)}",
             $"{Texts.Money(limit.Left, asset)} left{extra}",
             limit.StartDay is { } day ? $"starts on {StartOf(limit.Per, day)}" : null,
-            limit.WarnAtPercent is { } percent ? $"warns at {percent}%" : null,
+            limit.ToLimit().Thresholds() is [_, ..] percents ? $"warns at {string.Join("% and ", percents)}%" : null,
         ];
         return string.Join(", ", parts.OfType<string>());
     }
@@ -27,7 +27,9 @@ internal static class LimitTexts
     /// <summary>The limit of a warning, for the line of its event.</summary>
     public static string DescribeWarning(AccountDebitLimit limit, LedgerCalendar calendar) =>
         $"{LimitPeriods.NameOf(limit.Per)} limit: {Texts.Money(limit.Used, limit.Asset)} used, "
-        + $"{Texts.Money(limit.Left, limit.Asset)} left, resets {calendar.Show(limit.ResetsAt)}";
+        + $"{Texts.Money(limit.Left, limit.Asset)} left, resets {calendar.Show(limit.ResetsAt)}"
+        + (limit.ReachedPercent is { } percent ? $", reached {percent}%" : "")
+        + (limit.HasRefused ? ", refused a transaction" : "");
 
     /// <summary>The commands that raise a limit which has refused a payment.</summary>
     public static string AdviceOn(AccountDebitLimit limit, CommandSession session)

@@ -3,7 +3,7 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary>A debit limit as a person types it, such as <c>week=100.00,start=7,warn=80</c>. It may name only some of its parts.</summary>
+/// <summary>A debit limit as a person types it, such as <c>week=100.00,start=7,warn=50+80</c>. It may name only some of its parts.</summary>
 internal sealed record TypedLimit(LimitPeriod Per)
 {
     private const string None = "none";
@@ -17,9 +17,8 @@ internal sealed record TypedLimit(LimitPeriod Per)
 
     private int? StartDay { get; init; }
 
-    private bool NamesWarning { get; init; }
-
-    private int? WarnAtPercent { get; init; }
+    /// <summary>The shares to warn at; null if they are not named.</summary>
+    private int[]? Thresholds { get; init; }
 
     /// <exception cref="FormatException">The text is not a limit; the message says why.</exception>
     public static TypedLimit Parse(string text)
@@ -27,7 +26,9 @@ internal sealed record TypedLimit(LimitPeriod Per)
         var parts = text.Split(',', StringSplitOptions.TrimEntries);
         if (parts.Skip(1).Any(part => part is [>= '0' and <= '9', ..]))
         {
-            throw new FormatException($"Use a decimal point and no thousands separators, as in 1234.56. {Rule}");
+            throw new FormatException(text.Contains("warn=", StringComparison.Ordinal) && !char.IsAsciiDigit(parts[1].FirstOrDefault())
+                ? "Join the percentages of 'warn' with a plus sign, as in warn=50+80+100."
+                : $"Use a decimal point and no thousands separators, as in 1234.56. {Rule}");
         }
 
         var limit = parts[0].Split('=') switch
@@ -48,21 +49,21 @@ internal sealed record TypedLimit(LimitPeriod Per)
     public static string TextOf(DebitLimit limit, Asset asset) =>
         $"{LimitPeriods.NameOf(limit.Per)}={asset.ToMajor(limit.Amount.Value)}"
         + (limit.StartDay is { } day ? $",start={day}" : "")
-        + (limit.WarnAtPercent is { } percent ? $",warn={percent}" : "");
+        + (WarningOf(limit) is { } warning ? "," + warning : "");
 
     /// <summary>Replaces the parts of a limit that are named here, and keeps the others.</summary>
-    public DebitLimit ApplyTo(DebitLimit limit, Asset asset, bool inMinorUnits) => limit with
-    {
-        Amount = Amount?.Of(asset, inMinorUnits) ?? limit.Amount,
-        StartDay = StartDay ?? limit.StartDay,
-        WarnAtPercent = NamesWarning ? WarnAtPercent : limit.WarnAtPercent,
-    };
+    public DebitLimit ApplyTo(DebitLimit limit, Asset asset, bool inMinorUnits) =>
+        limit.WithThresholds(Thresholds ?? limit.Thresholds()) with
+        {
+            Amount = Amount?.Of(asset, inMinorUnits) ?? limit.Amount,
+            StartDay = StartDay ?? limit.StartDay,
+        };
 
     /// <summary>The same change, for many accounts of one asset.</summary>
     public LimitChange ToChange(Asset asset, bool inMinorUnits) => new(Per, Amount?.Of(asset, inMinorUnits))
     {
         StartDay = StartDay,
-        WarnAtPercent = NamesWarning ? WarnAtPercent ?? 0 : null,
+        WarnAtPercents = Thresholds,
         IsRemoval = IsRemoval,
     };
 
@@ -74,16 +75,19 @@ internal sealed record TypedLimit(LimitPeriod Per)
             yield return $"start={day}";
         }
 
-        if (!NamesWarning && limit.WarnAtPercent is { } percent)
+        if (Thresholds is null && WarningOf(limit.ToLimit()) is { } warning)
         {
-            yield return $"warn={percent}";
+            yield return warning;
         }
     }
+
+    private static string? WarningOf(DebitLimit limit) =>
+        limit.Thresholds() is [_, ..] percents ? "warn=" + string.Join('+', percents) : null;
 
     private TypedLimit With(string part) => part.Split('=') switch
     {
         ["start", var day] when StartDay is null => this with { StartDay = ParseStartDay(day) },
-        ["warn", var percent] when !NamesWarning => this with { NamesWarning = true, WarnAtPercent = ParseWarning(percent) },
+        ["warn", var percents] when Thresholds is null => this with { Thresholds = ParseThresholds(percents) },
         _ => throw new FormatException($"After the amount, give start=DAY and warn=PERCENT, each at most once. {Rule}"),
     };
 
@@ -94,15 +98,19 @@ internal sealed record TypedLimit(LimitPeriod Per)
         _ => throw new FormatException("A day always starts at midnight, so leave out 'start'."),
     };
 
-    private static int? ParseWarning(string text)
+    private static int[] ParseThresholds(string text)
     {
         if (text == None)
         {
-            return null;
+            return [];
         }
 
-        return NumberUpTo(100, text.TrimEnd('%'))
-            ?? throw new FormatException("Give 'warn' a whole percentage from 1 to 100, or 'none' for no warning.");
+        var words = text.Split('+');
+        int[] percents = [.. words.Select(word => NumberUpTo(100, word.TrimEnd('%'))).OfType<int>().Distinct()];
+        return percents.Length == words.Length && percents.Length <= DebitLimit.MaxThresholds
+            ? percents
+            : throw new FormatException("Give 'warn' a whole percentage from 1 to 100, or 'none' for no warning. "
+                + $"Join up to {DebitLimit.MaxThresholds} different ones with a plus sign, as in warn=50+80+100.");
     }
 
     private static int? NumberUpTo(int most, string text) =>

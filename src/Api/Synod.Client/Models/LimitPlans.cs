@@ -20,6 +20,11 @@ public sealed record LimitPlan(string Prefix, Asset Asset, IReadOnlyList<LimitCh
             return "Give at least one change of a limit.";
         }
 
+        if (Changes.Any(change => change is { WarnAtPercent: not null, WarnAtPercents: not null }))
+        {
+            return "Give a change WarnAtPercent or WarnAtPercents, not both.";
+        }
+
         return Changes.Any(change => change.IsRemoval && change != LimitChange.Remove(change.Per))
             ? "The removal of a limit cannot have an amount, a start day or a warning."
             : DebitLimit.ProblemOf([.. Changes.Select(change => change.ApplyTo(new DebitLimit(change.Per, default)))]);
@@ -49,8 +54,11 @@ public sealed record LimitChange(LimitPeriod Per, Amount? Amount)
     /// <summary>The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month.</summary>
     public int? StartDay { get; init; }
 
-    /// <summary>The used share, 1 to 100, at which the ledger warns; 0 to remove the warning.</summary>
+    /// <summary>The only posted share, 1 to 100, at which the ledger warns; 0 to remove all warnings.</summary>
     public int? WarnAtPercent { get; init; }
+
+    /// <summary>All posted shares at which the ledger warns, in place of <see cref="WarnAtPercent"/>; empty for none.</summary>
+    public IReadOnlyList<int>? WarnAtPercents { get; init; }
 
     /// <summary>True to remove the limit, and its use with it.</summary>
     public bool IsRemoval { get; init; }
@@ -58,12 +66,20 @@ public sealed record LimitChange(LimitPeriod Per, Amount? Amount)
     /// <summary>The removal of a limit.</summary>
     public static LimitChange Remove(LimitPeriod per) => new(per, null) { IsRemoval = true };
 
-    internal DebitLimit ApplyTo(DebitLimit limit) => limit with
+    internal DebitLimit ApplyTo(DebitLimit limit)
     {
-        Amount = Amount ?? limit.Amount,
-        StartDay = StartDay == 1 && Per != LimitPeriod.Day ? null : StartDay ?? limit.StartDay,
-        WarnAtPercent = WarnAtPercent == 0 ? null : WarnAtPercent ?? limit.WarnAtPercent,
-    };
+        var thresholds = WarnAtPercent switch
+        {
+            null => WarnAtPercents ?? limit.Thresholds(),
+            0 => [],
+            { } only => [only],
+        };
+        return limit.WithThresholds(thresholds) with
+        {
+            Amount = Amount ?? limit.Amount,
+            StartDay = StartDay == 1 && Per != LimitPeriod.Day ? null : StartDay ?? limit.StartDay,
+        };
+    }
 }
 
 /// <summary>One account's debit limits before and after a <see cref="LimitPlan"/>.</summary>

@@ -34,6 +34,7 @@ internal static class FieldRules
     public const string Per = "The period of a limit must be the string \"day\", \"week\" or \"month\"";
     public const string StartDay = "A start day must be a whole number: 1 (Monday) to 7 for a week, and 1 to 31 for a month";
     public const string WarnAtPercent = "The share to warn at must be a whole number from 1 to 100";
+    public const string WarnAtPercents = "The shares to warn at must be an array like [50, 80, 100]";
     public const string LimitUsedPercent = "The used share of a limit must be a whole number from 0 to 100";
     public const string ResetsAt = "The end of the period must be the string resetsAt of the limit, as you have read it";
     public const string Status = "A status must be the string \"open\", \"frozen\" or \"closed\"";

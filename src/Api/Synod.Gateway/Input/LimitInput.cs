@@ -15,13 +15,19 @@ internal static class LimitInput
     private static readonly FieldType<Timestamp> End =
         FieldTypes.Parsed<Timestamp>(FieldRules.TryParseDate, FieldRules.ResetsAt) with { Format = Formats.Time };
 
+    private static readonly FieldType<int?> Percent = FieldTypes.Whole(1, 100, FieldRules.WarnAtPercent);
+
+    private static readonly FieldType<List<int>> Percents =
+        FieldTypes.ArrayOf(Percent, ReadPercent, FieldRules.WarnAtPercents, DebitLimit.MaxThresholds);
+
     // Responses have limits too, so their model describes them. A limit can be sent back as it was read, with its use.
     private static readonly FieldTable<DebitLimit> Limit = new FieldTable<DebitLimit>()
         .Required("per", Per, (limit, period) => limit with { Per = period })
         .Required("amount", MinorUnits, (limit, amount) => limit with { Amount = amount })
         .Optional("startDay", FieldTypes.Whole(1, 31, FieldRules.StartDay), (limit, day) => limit with { StartDay = day })
-        .Optional("warnAtPercent", FieldTypes.Whole(1, 100, FieldRules.WarnAtPercent), (limit, at) => limit with { WarnAtPercent = at })
+        .Optional("warnAtPercent", Percent, (limit, at) => limit with { WarnAtPercent = at })
         .Optional("capsIncoming", FieldTypes.Flag, (limit, flag) => limit with { CapsIncoming = flag })
+        .Optional("warnAtPercents", Percents, (limit, at) => limit with { WarnAtPercents = at })
         .Add(new("used", FieldTypes.AnyText), Ignore)
         .Add(new("extra", FieldTypes.AnyText), Ignore)
         .Add(new("left", FieldTypes.AnyText), Ignore)
@@ -61,16 +67,35 @@ internal static class LimitInput
         return period;
     }
 
+    private static int ReadPercent(ref Utf8JsonReader json, InputErrors errors)
+    {
+        if (json.TokenType == JsonTokenType.Number && json.TryGetInt32(out var percent) && percent is >= 1 and <= 100)
+        {
+            return percent;
+        }
+
+        errors.Add(FieldRules.WarnAtPercent + ".");
+        json.Skip();
+        return 0;
+    }
+
     private static DebitLimit ReadLimit(ref Utf8JsonReader json, InputErrors errors)
     {
         var limit = default(DebitLimit);
         var before = errors.Count;
-
-        // Each field is valid by itself, so only the start day can be wrong for the period.
-        if (Limit.TryRead(ref json, errors, ref limit, out var fields) && errors.Count == before
-            && DebitLimit.ProblemOf([limit]) is { } problem)
+        if (!Limit.TryRead(ref json, errors, ref limit, out var fields) || errors.Count > before)
         {
-            fields.Refuse("startDay", problem);
+            return limit;
+        }
+
+        // Each value is valid by itself. So only the start day can be wrong for the period, and the shares as a whole.
+        if (DebitLimit.ProblemOf([limit.WithThresholds([])]) is { } ofStartDay)
+        {
+            fields.Refuse("startDay", ofStartDay);
+        }
+        else if (DebitLimit.ProblemOf([limit]) is { } ofShares)
+        {
+            fields.Refuse("warnAtPercents", ofShares);
         }
 
         return limit;

@@ -78,7 +78,28 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
             }
         }
 
+        WarnOfRefusals();
         draft.NameAuthors();
+    }
+
+    private void WarnOfRefusals()
+    {
+        var first = 0;
+        for (var piece = 0; piece < taken.Count; first += _counts[piece++])
+        {
+            if (taken[piece].Source.SubmitOptions.IsPreview)
+            {
+                continue;
+            }
+
+            for (var i = first; i < first + _counts[piece]; i++)
+            {
+                if (_executed[i].Other is Outcome.Refused refused)
+                {
+                    draft.WarnOf(refused.Why);
+                }
+            }
+        }
     }
 
     /// <summary>Executes the commands of one caller. Returns false if that left a part of a failed atomic batch in the draft.</summary>

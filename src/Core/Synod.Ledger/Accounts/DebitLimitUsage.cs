@@ -14,9 +14,13 @@ public sealed record DebitLimitUsage(LimitPeriod Per, Amount Amount, Amount Used
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? StartDay { get; init; }
 
-    /// <summary>The used share at which the ledger warns; null for no warning.</summary>
+    /// <summary>The posted share at which the ledger warns; null for none, or for several.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
+
+    /// <summary>The posted shares at which the ledger warns, in rising order; null unless there are several.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? WarnAtPercents { get; init => field = value is null ? null : new ValueList<int>([.. value]); }
 
     /// <summary>An amount that adds to the limit until the present period ends.</summary>
     public Amount Extra { get; init; }
@@ -25,7 +29,7 @@ public sealed record DebitLimitUsage(LimitPeriod Per, Amount Amount, Amount Used
     public Amount Left => new(LimitMath.Left(Amount.Value, Extra.Value, Used.Value));
 
     /// <summary>The limit without its use, as a <see cref="ChangeAccount"/> takes it.</summary>
-    public DebitLimit ToLimit() => new(Per, Amount) { StartDay = StartDay, WarnAtPercent = WarnAtPercent };
+    public DebitLimit ToLimit() => new(Per, Amount) { StartDay = StartDay, WarnAtPercent = WarnAtPercent, WarnAtPercents = WarnAtPercents };
 
     /// <summary>True if at least this share of the amount and the extra is used.</summary>
     public bool HasUsed(int percent) => LimitMath.HasUsed(percent, Amount.Value, Extra.Value, Used.Value);
@@ -44,9 +48,13 @@ public sealed record AccountDebitLimit(AccountId Account, Asset Asset, LimitPeri
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? StartDay { get; init; }
 
-    /// <summary>The used share at which the ledger warns; null for no warning.</summary>
+    /// <summary>The posted share at which the ledger warns; null for none, or for several.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? WarnAtPercent { get; init; }
+
+    /// <summary>The posted shares at which the ledger warns, in rising order; null unless there are several.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<int>? WarnAtPercents { get; init => field = value is null ? null : new ValueList<int>([.. value]); }
 
     /// <summary>An amount that adds to the limit until the present period ends.</summary>
     public Amount Extra { get; init; }
@@ -54,13 +62,23 @@ public sealed record AccountDebitLimit(AccountId Account, Asset Asset, LimitPeri
     /// <summary>The most that may still be debited in the present period.</summary>
     public Amount Left => new(LimitMath.Left(Amount.Value, Extra.Value, Used.Value));
 
-    internal DebitLimit ToLimit() => new(Per, Amount) { StartDay = StartDay, WarnAtPercent = WarnAtPercent };
+    /// <summary>In a warning after a posting: the highest share to warn at that the posted debits have reached. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ReachedPercent { get; init; }
+
+    /// <summary>True in a warning that the limit has refused a transaction. Otherwise omitted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasRefused { get; init; }
+
+    internal DebitLimit ToLimit() =>
+        new(Per, Amount) { StartDay = StartDay, WarnAtPercent = WarnAtPercent, WarnAtPercents = WarnAtPercents };
 
     internal static AccountDebitLimit Of(AccountId account, Asset asset, DebitLimit limit, Timestamp end, Amount extra, Amount used) =>
         new(account, asset, limit.Per, limit.Amount, used, end)
         {
             StartDay = limit.StartDay,
             WarnAtPercent = limit.WarnAtPercent,
+            WarnAtPercents = limit.WarnAtPercents,
             Extra = extra,
         };
 }

@@ -3,15 +3,15 @@ using System.Globalization;
 namespace Synod.Ledger;
 
 /// <summary>
-/// A debit limit in the text of a chart, such as <c>month=50000,start=15,warn=80</c>. No pattern has an equals sign, so version 1.9
-/// refuses such a text.
+/// A debit limit in the text of a chart, such as <c>month=50000,start=15,warn=50+80</c>. No pattern has an equals sign, so version
+/// 1.9 refuses such a text.
 /// </summary>
 internal static class LimitWord
 {
     public static string Of(DebitLimit limit)
     {
         var start = limit.StartDay is { } day ? ",start=" + day.ToString(CultureInfo.InvariantCulture) : "";
-        var warn = limit.WarnAtPercent is { } percent ? ",warn=" + percent.ToString(CultureInfo.InvariantCulture) : "";
+        var warn = limit.Thresholds() is [_, ..] percents ? ",warn=" + string.Join('+', percents) : "";
         return $"{LimitPeriods.NameOf(limit.Per)}={limit.Amount}{start}{warn}";
     }
 
@@ -24,9 +24,13 @@ internal static class LimitWord
             return null;
         }
 
-        return new DebitLimit(per, amount) { StartDay = NumberOf("start"), WarnAtPercent = NumberOf("warn") };
+        var limit = new DebitLimit(per, amount) { StartDay = NumbersOf("start").FirstOrDefault() };
+        return limit.WithThresholds(NumbersOf("warn").OfType<int>());
 
-        int? NumberOf(string key) => Array.Find(parts, part => part[0] == key) is [_, var text]
-            && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        IEnumerable<int?> NumbersOf(string key) =>
+            Array.Find(parts, part => part[0] == key) is [_, var text] ? text.Split('+').Select(NumberIn) : [];
     }
+
+    private static int? NumberIn(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -3,9 +3,6 @@ namespace Synod.Ledger;
 /// <content>The entries that set debit limits and their periods, and those that must follow an opening, a change or a debit.</content>
 internal sealed partial class AuditBooks
 {
-    // The limits whose warnings come next. A repeated warning may be absent, since blocks below its store format have none.
-    private readonly List<(AccountId Id, AuditedLimit Limit)> _dueWarnings = [];
-
     // The limits whose running periods must now get the end of a new start day.
     private readonly List<(AccountId Id, AuditedLimit Limit)> _owedPeriods = [];
 
@@ -23,7 +20,7 @@ internal sealed partial class AuditBooks
     {
         switch (entry)
         {
-            case LimitWarned warned:
+            case LimitWarned { Limit.HasRefused: false } warned:
                 return Warn(warned);
             case LimitPeriodSet set when set.Id == _justChanged:
                 return SetPeriod(set, followsChange: true);
@@ -55,8 +52,13 @@ internal sealed partial class AuditBooks
                 return null;
             case LimitPeriodSet set:
                 return SetPeriod(set, followsChange: false);
+            case LimitWarned warned:
+                return WarnOfRefusal(warned);
             case LimitsPassed passed:
                 _passing = passed.Id;
+                return null;
+            case SettingChanged { Name: LimitWarned.RuleSetting } setting:
+                _warnsOfPosted = setting.Value.Length > 0;
                 return null;
             default:
                 return null;
@@ -66,7 +68,7 @@ internal sealed partial class AuditBooks
     /// <summary>The fault if an entry is still owed when another one comes, or the block ends; null for none.</summary>
     private string? OwedEntryProblem()
     {
-        _dueWarnings.RemoveAll(due => due.Limit.HasWarned);
+        _dueWarnings.RemoveAll(due => due.IsOptional);
         if (_dueWarnings is [var warning, ..])
         {
             return $"The warning for a debit limit of the account '{warning.Id}' is missing.";
@@ -98,9 +100,9 @@ internal sealed partial class AuditBooks
         AuditedLimit Carry(DebitLimit terms)
         {
             var limit = before.SingleOrDefault(earlier => earlier.Terms.Per == terms.Per) ?? new AuditedLimit();
-            if (terms.Amount != limit.Terms.Amount || terms.WarnAtPercent != limit.Terms.WarnAtPercent)
+            if (terms.Amount != limit.Terms.Amount || !terms.Thresholds().SequenceEqual(limit.Terms.Thresholds()))
             {
-                limit.HasWarned = false;
+                limit.Arm();
             }
 
             if (limit.EndsAt != default && terms.StartDay != limit.Terms.StartDay)
@@ -120,9 +122,7 @@ internal sealed partial class AuditBooks
             return $"The account '{set.Id}' has no debit limit of that period.";
         }
 
-        var length = set.EndsAt.ToDateTimeOffset() - set.Timestamp.ToDateTimeOffset();
-        var longest = TimeSpan.FromDays(set.Per switch { LimitPeriod.Day => 2, LimitPeriod.Week => 9, _ => 33 });
-        if (length <= TimeSpan.Zero || length > longest)
+        if (!IsEndOfPeriod(set.Per, set.EndsAt, set.Timestamp))
         {
             return "No calendar has its period.";
         }
@@ -146,7 +146,7 @@ internal sealed partial class AuditBooks
 
         if (set.Extra != limit.Extra)
         {
-            limit.HasWarned = false;
+            limit.Arm();
         }
 
         limit.EndsAt = set.EndsAt;
@@ -154,20 +154,10 @@ internal sealed partial class AuditBooks
         return null;
     }
 
-    private string? Warn(LimitWarned warned)
+    private static bool IsEndOfPeriod(LimitPeriod period, Timestamp end, Timestamp now)
     {
-        var stated = warned.Limit;
-        var number = _dueWarnings.FindIndex(due => due.Id == stated.Account && due.Limit.Terms == stated.ToLimit());
-        if (number < 0)
-        {
-            return $"No debit just before it causes this warning for the account '{stated.Account}'.";
-        }
-
-        var limit = _dueWarnings[number].Limit;
-        _dueWarnings.RemoveAt(number);
-        limit.HasWarned = true;
-        var isAsBooked = stated.Used.Value == limit.Used && stated.Extra == limit.Extra && stated.ResetsAt == limit.EndsAt
-            && stated.Asset == _accounts[stated.Account].Asset;
-        return isAsBooked ? null : $"It states another use of the limit of '{stated.Account}' than the entries before it add up to.";
+        var length = end.ToDateTimeOffset() - now.ToDateTimeOffset();
+        var longest = TimeSpan.FromDays(period switch { LimitPeriod.Day => 2, LimitPeriod.Week => 9, _ => 33 });
+        return length > TimeSpan.Zero && length <= longest;
     }
 }

@@ -22,9 +22,11 @@ internal sealed partial class AuditBooks
     /// <param name="time">The time of the newest block.</param>
     public string? Compare(AccountId id, LimitCounter[] counters, Timestamp time)
     {
-        var booked = LimitsOf(id, time).Select(limit => (limit.Terms, limit.EndsAt, limit.Used, limit.Extra, limit.HasWarned));
+        var booked = LimitsOf(id, time)
+            .Select(one => (one.Terms, one.EndsAt, one.Used, one.Posted, one.Extra, one.WarnedPercent, one.RefusedAt));
         var executed = counters.Select(counter => counter.At(time))
-            .Select(counter => (counter.Limit, counter.EndsAt, (BigInteger)counter.Used, counter.Extra, counter.HasWarned));
+            .Select(one =>
+                (one.Limit, one.EndsAt, (BigInteger)one.Used, (BigInteger)one.Posted, one.Extra, one.WarnedPercent, one.RefusedAt));
         return booked.SequenceEqual(executed) ? null : $"The entries of the account '{id}' do not add up to its debit limits.";
     }
 
@@ -38,8 +40,7 @@ internal sealed partial class AuditBooks
             case var _ when _limits.Count == 0 || entry.IsLapse:
                 return null;
             case TransactionPosted { Additions.Capture: { } capture } part:
-                var captured = capture.IsLast ? _reserved.GetValueOrDefault(capture.Reservation) : null;
-                Release(entry, capture.Reservation, captured?.Transfers, part.Transfers);
+                Release(entry, capture.Reservation, _reserved.GetValueOrDefault(capture.Reservation)?.Transfers, part.Transfers);
                 return null;
             case TransactionEntry made:
                 return Count(made, made.Transfers, made is TransactionReserved ? made.Id : null);
@@ -48,7 +49,7 @@ internal sealed partial class AuditBooks
             case ResolutionEntry end:
                 Release(entry, end.Id, _reserved.GetValueOrDefault(end.Id)?.Transfers, (end as PendingPosted)?.Transfers);
                 return null;
-            case HoldEnded end when end.Additions?.Capture is not { IsLast: false } && _holds.TryGetValue(end.Position, out var hold):
+            case HoldEnded end when _holds.TryGetValue(end.Position, out var hold):
                 Release(entry, hold.Id, hold.Transfers, (end as HoldCommitted)?.Transfers);
                 return null;
             default:
@@ -93,16 +94,23 @@ internal sealed partial class AuditBooks
                     hasAvoidedCount = true;
                 }
 
+                var postedBefore = limit.Posted;
                 limit.Used += counted;
                 if (open is { } id)
                 {
                     limit.Counted[id] = counted;
                 }
+                else
+                {
+                    limit.Posted += counted;
+                }
 
-                if (limit.Used > before && RiseProblem(entry, debits.Key, limit, before) is { } problem)
+                if (limit.Used > before && RiseProblem(entry, debits.Key, limit) is { } problem)
                 {
                     return problem;
                 }
+
+                ExpectWarning(debits.Key, limit, before, postedBefore);
             }
         }
 
@@ -116,8 +124,8 @@ internal sealed partial class AuditBooks
         return hasAvoidedCount ? null : "It passes debit limits, although none of them would have counted it.";
     }
 
-    /// <summary>Checks a limit whose use an entry has raised, and notes the warning that must or may follow.</summary>
-    private string? RiseProblem(Entry entry, AccountId id, AuditedLimit limit, BigInteger before)
+    /// <summary>Checks a limit whose use an entry has raised.</summary>
+    private string? RiseProblem(Entry entry, AccountId id, AuditedLimit limit)
     {
         if (entry.Timestamp >= _day.DayEndsAt)
         {
@@ -135,36 +143,23 @@ internal sealed partial class AuditBooks
         }
 
         var allowed = (BigInteger)limit.Terms.Amount.Value + limit.Extra.Value;
-        if (limit.Used > allowed && entry.Additions?.IsPastOverdraft != true)
-        {
-            return $"The account '{id}' passes its debit limit.";
-        }
-
-        if (limit.Terms.WarnAtPercent is not { } percent || limit.Used * 100 < allowed * percent)
-        {
-            return null;
-        }
-
-        if (!limit.HasWarned || before * 100 < allowed * percent)
-        {
-            _dueWarnings.Add((id, limit));
-        }
-
-        return null;
+        return limit.Used > allowed && entry.Additions?.IsPastOverdraft != true ? $"The account '{id}' passes its debit limit." : null;
     }
 
-    /// <param name="entry">The entry that ends a reservation or leg.</param>
+    /// <param name="entry">The entry that ends a reservation or leg, or posts a part of it.</param>
     /// <param name="id">That reservation or leg.</param>
     /// <param name="remained">The rest of it; null if there is none to end.</param>
     /// <param name="posted">The part of that which is posted; null for none.</param>
     private void Release(Entry entry, TransactionId id, TransferList? remained, TransferList? posted)
     {
+        var keepsRest = entry is TransactionPosted or HoldEnded && entry.Additions?.Capture is { IsLast: false };
         var spent = (posted ?? Enumerable.Empty<Transfer>()).ToLookup(transfer => transfer.Debit);
         foreach (var debits in remained?.GroupBy(transfer => transfer.Debit) ?? [])
         {
             var released = SumOf(debits) - SumOf(spent[debits.Key]);
             foreach (var limit in LimitsOf(debits.Key, entry.Timestamp))
             {
+                var (usedBefore, postedBefore) = (limit.Used, limit.Posted);
                 limit.Counted.Remove(id, out var counted);
                 var givenBack = BigInteger.Min(released, counted);
                 if (entry is PendingVoided { ReplacedBy: not null })
@@ -172,7 +167,17 @@ internal sealed partial class AuditBooks
                     _beforeSuccessor[limit] = (limit.Used, released - givenBack);
                 }
 
-                limit.Used -= givenBack;
+                if (keepsRest)
+                {
+                    limit.Counted[id] = givenBack;
+                }
+                else
+                {
+                    limit.Used -= givenBack;
+                }
+
+                limit.Posted += counted - givenBack;
+                ExpectWarning(debits.Key, limit, usedBefore, postedBefore);
             }
         }
     }
@@ -203,9 +208,16 @@ internal sealed partial class AuditBooks
 
         public BigInteger Used { get; set; }
 
+        /// <summary>The part of <see cref="Used"/> that no release can give back.</summary>
+        public BigInteger Posted { get; set; }
+
         public Amount Extra { get; set; }
 
-        public bool HasWarned { get; set; }
+        /// <summary>The share of its last warning; 0 for none.</summary>
+        public int WarnedPercent { get; set; }
+
+        /// <summary>The time of its last warning, if that was of a refusal; otherwise the default.</summary>
+        public Timestamp RefusedAt { get; set; }
 
         /// <summary>The part of <see cref="Used"/> that each open reservation or leg has counted.</summary>
         public Dictionary<TransactionId, BigInteger> Counted { get; } = [];
@@ -213,8 +225,15 @@ internal sealed partial class AuditBooks
         public void ClearUse()
         {
             Used = 0;
-            HasWarned = false;
+            Posted = 0;
             Counted.Clear();
+            Arm();
+        }
+
+        public void Arm()
+        {
+            WarnedPercent = 0;
+            RefusedAt = default;
         }
     }
 }

@@ -18,6 +18,12 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A reversal of the transaction that restored a grant.</summary>
     internal static StoreFeature RepeatedChargeback { get; } = new(StoreFormats.WithRepeatedChargebacks, "a reversal of a restored grant");
 
+    /// <summary>A debit limit of an account or a chart that warns at several shares.</summary>
+    internal static StoreFeature SeveralThresholds { get; } = new(StoreFormats.WithBudgets, "a debit limit with several warnings");
+
+    /// <summary>The setting from which on a shard's limits warn of posted amounts and of refusals.</summary>
+    internal static StoreFeature PostedWarnings { get; } = new(StoreFormats.WithBudgets, "a warning of posted debits or of a refusal");
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.

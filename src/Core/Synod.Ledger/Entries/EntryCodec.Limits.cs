@@ -1,16 +1,16 @@
 namespace Synod.Ledger;
 
-/// <content>Debit limits, as entries and snapshots have them. The extended form also has start days and warnings.</content>
+/// <content>Debit limits, as entries and snapshots have them.</content>
 public static partial class EntryCodec
 {
     private const string LimitsRule = "it has one or two debit limits, that of the day first";
     private const string ExtendedLimitsRule = "it has one to three valid debit limits, in the order day, week, month";
     private const string PeriodRule = "its period is a day, a week or a month";
-    private const string WarningRule = "it warns of a valid debit limit with a share to warn at";
+    private const string WarningRule = "it warns of a valid debit limit with a share to warn at, and for one cause";
 
-    internal static void Write(ref ByteWriter writer, ValueList<DebitLimit> limits, bool isExtended)
+    internal static void Write(ref ByteWriter writer, ValueList<DebitLimit> limits, LimitForm form)
     {
-        if (ProblemOf(limits, isExtended) is { } rule)
+        if (ProblemOf(limits, form) is { } rule)
         {
             throw new ArgumentException($"There is no encoding of it: {rule}.", nameof(limits));
         }
@@ -18,66 +18,107 @@ public static partial class EntryCodec
         writer.U8((byte)limits.Count);
         foreach (var limit in limits)
         {
-            Write(ref writer, limit, isExtended);
+            Write(ref writer, limit, form);
         }
     }
 
-    internal static ValueList<DebitLimit> ReadDebitLimits(ref ByteReader reader, bool isExtended)
+    internal static ValueList<DebitLimit> ReadDebitLimits(ref ByteReader reader, LimitForm form)
     {
         var read = new DebitLimit[reader.U8()];
         for (var i = 0; i < read.Length; i++)
         {
-            read[i] = ReadDebitLimit(ref reader, isExtended);
+            read[i] = ReadDebitLimit(ref reader, form);
         }
 
         var limits = new ValueList<DebitLimit>(read);
-        return ProblemOf(limits, isExtended) is { } rule ? throw reader.Fault(rule) : limits;
+        return ProblemOf(limits, form) is { } rule ? throw reader.Fault(rule) : limits;
     }
 
-    private static bool AreExtended(ValueList<DebitLimit> limits) => limits.Any(limit => limit.IsExtended);
-
-    private static string? ProblemOf(ValueList<DebitLimit> limits, bool isExtended)
+    /// <summary>The oldest form that has all terms of these limits.</summary>
+    private static LimitForm FormOf(IEnumerable<DebitLimit> limits)
     {
-        var isCanonical = DebitLimit.AreValid(limits) && limits.Equals(DebitLimit.InOrder(limits));
-        if (isExtended)
+        if (limits.Any(limit => limit.HasSeveralThresholds))
         {
-            return isCanonical ? null : ExtendedLimitsRule;
+            return LimitForm.WithThresholds;
         }
 
-        return isCanonical && !AreExtended(limits) ? null : LimitsRule;
+        return limits.Any(limit => limit.IsExtended) ? LimitForm.Extended : LimitForm.Plain;
     }
 
-    private static void Write(ref ByteWriter writer, DebitLimit limit, bool isExtended)
+    private static EntryKind KindOf(LimitForm form) => form switch
+    {
+        LimitForm.Plain => EntryKind.LimitedAccountChanged,
+        LimitForm.Extended => EntryKind.ExtendedLimitsChanged,
+        _ => EntryKind.ThresholdsChanged,
+    };
+
+    private static string? ProblemOf(ValueList<DebitLimit> limits, LimitForm form)
+    {
+        if (DebitLimit.AreValid(limits) && limits.Equals(DebitLimit.InOrder(limits)) && FormOf(limits) <= form)
+        {
+            return null;
+        }
+
+        return form == LimitForm.Plain ? LimitsRule : ExtendedLimitsRule;
+    }
+
+    private static void Write(ref ByteWriter writer, DebitLimit limit, LimitForm form)
     {
         writer.U8((byte)limit.Per);
         writer.Amount(limit.Amount);
-        if (isExtended)
+        if (form == LimitForm.Plain)
         {
-            writer.U8((byte)(limit.StartDay ?? 1));
+            return;
+        }
+
+        writer.U8((byte)(limit.StartDay ?? 1));
+        if (form == LimitForm.Extended)
+        {
             writer.U8((byte)(limit.WarnAtPercent ?? 0));
+            return;
+        }
+
+        var percents = limit.Thresholds();
+        writer.U8((byte)percents.Count);
+        foreach (var percent in percents)
+        {
+            writer.U8((byte)percent);
         }
     }
 
-    private static DebitLimit ReadDebitLimit(ref ByteReader reader, bool isExtended)
+    private static DebitLimit ReadDebitLimit(ref ByteReader reader, LimitForm form)
     {
         var limit = new DebitLimit((LimitPeriod)reader.U8(), reader.Amount());
-        if (!isExtended)
+        if (form == LimitForm.Plain)
         {
             return limit;
         }
 
         var startDay = reader.U8();
-        var percent = reader.U8();
-        return limit with { StartDay = startDay == 1 ? null : startDay, WarnAtPercent = percent == 0 ? null : percent };
+        limit = limit with { StartDay = startDay == 1 ? null : startDay };
+        if (form == LimitForm.Extended)
+        {
+            var percent = reader.U8();
+            return limit with { WarnAtPercent = percent == 0 ? null : percent };
+        }
+
+        var percents = new int[reader.U8()];
+        for (var i = 0; i < percents.Length; i++)
+        {
+            percents[i] = reader.U8();
+        }
+
+        limit = limit.WithThresholds(percents);
+        return limit.Thresholds().SequenceEqual(percents) ? limit : throw reader.Fault("the shares to warn at are out of order");
     }
 
-    private static AccountChanged ReadLimitedChange(ref ByteReader reader, Timestamp time, bool isExtended)
+    private static AccountChanged ReadLimitedChange(ref ByteReader reader, Timestamp time, LimitForm form)
     {
         var changed = ReadAccountChanged(ref reader, time);
-        var limits = ReadDebitLimits(ref reader, isExtended);
-        if (isExtended && !AreExtended(limits))
+        var limits = ReadDebitLimits(ref reader, form);
+        if (FormOf(limits) != form)
         {
-            throw reader.Fault("its debit limits belong in kind 36");
+            throw reader.Fault($"its debit limits belong in kind {(int)KindOf(FormOf(limits))}");
         }
 
         return changed with { DebitLimits = limits };
@@ -106,31 +147,61 @@ public static partial class EntryCodec
     private static void Write(ref ByteWriter writer, LimitWarned warned)
     {
         var limit = warned.Limit;
-        if (!Warns(limit.ToLimit()))
+        if (!IsValid(warned))
         {
             throw new ArgumentException($"There is no encoding of it: {WarningRule}.", nameof(warned));
         }
 
         writer.Name(limit.Account.AsSpan());
         writer.Name(limit.Asset.Value);
-        Write(ref writer, limit.ToLimit(), isExtended: true);
+        Write(ref writer, limit.ToLimit(), warned.CountsPending ? LimitForm.Extended : LimitForm.WithThresholds);
         writer.Time(limit.ResetsAt);
         writer.Amount(limit.Extra);
         writer.Amount(limit.Used);
+        if (!warned.CountsPending)
+        {
+            writer.U8((byte)(limit.ReachedPercent ?? 0));
+        }
     }
 
-    private static LimitWarned ReadLimitWarned(ref ByteReader reader, Timestamp time)
+    private static LimitWarned ReadLimitWarned(ref ByteReader reader, Timestamp time, bool hasCause)
     {
         var account = reader.AccountId();
         var asset = reader.Asset();
-        var limit = ReadDebitLimit(ref reader, isExtended: true);
-        if (!Warns(limit))
+        var terms = ReadDebitLimit(ref reader, hasCause ? LimitForm.WithThresholds : LimitForm.Extended);
+        var limit = AccountDebitLimit.Of(account, asset, terms, end: reader.Time(), extra: reader.Amount(), used: reader.Amount());
+        if (hasCause)
         {
-            throw reader.Fault(WarningRule);
+            var reached = reader.U8();
+            limit = reached == 0 ? limit with { HasRefused = true } : limit with { ReachedPercent = reached };
         }
 
-        return new(time, AccountDebitLimit.Of(account, asset, limit, end: reader.Time(), extra: reader.Amount(), used: reader.Amount()));
+        var warned = new LimitWarned(time, limit);
+        return IsValid(warned) ? warned : throw reader.Fault(WarningRule);
     }
 
-    private static bool Warns(DebitLimit limit) => limit is { WarnAtPercent: not null, StartDay: not 1 } && limit.Problem() is null;
+    private static bool IsValid(LimitWarned warned)
+    {
+        var terms = warned.Limit.ToLimit();
+        var hasValidCause = warned.Limit switch
+        {
+            { ReachedPercent: { } reached, HasRefused: var hasRefused } => !hasRefused && terms.Thresholds().Contains(reached),
+            { HasRefused: true } => terms.Thresholds().Count > 0,
+            _ => terms.WarnAtPercent is not null,
+        };
+        return hasValidCause && terms.Problem() is null && DebitLimit.InOrder([terms])![0] == terms;
+    }
+}
+
+/// <summary>The encodings of a debit limit. Each has the terms of the one before.</summary>
+internal enum LimitForm
+{
+    /// <summary>A day or a month, and an amount.</summary>
+    Plain,
+
+    /// <summary>Also a week, a start day, and one share to warn at.</summary>
+    Extended,
+
+    /// <summary>Also several shares to warn at.</summary>
+    WithThresholds,
 }

@@ -172,11 +172,13 @@ public static partial class EntryCodec
             EntryKind.HoldReleased => new HoldReleased(time, reader.TransactionId(), reader.U64(), ReadReference(ref reader)),
             EntryKind.TransactionAborted => new TransactionAborted(time, reader.TransactionId(), ReadOrdinal(ref reader, "attempt")),
             EntryKind.AccountChanged => ReadAccountChanged(ref reader, time),
-            EntryKind.LimitedAccountChanged => ReadLimitedChange(ref reader, time, isExtended: false),
-            EntryKind.ExtendedLimitsChanged => ReadLimitedChange(ref reader, time, isExtended: true),
+            EntryKind.LimitedAccountChanged => ReadLimitedChange(ref reader, time, LimitForm.Plain),
+            EntryKind.ExtendedLimitsChanged => ReadLimitedChange(ref reader, time, LimitForm.Extended),
+            EntryKind.ThresholdsChanged => ReadLimitedChange(ref reader, time, LimitForm.WithThresholds),
             EntryKind.LimitPeriodSet => ReadLimitPeriodSet(ref reader, time),
             EntryKind.LimitsPassed => new LimitsPassed(time, reader.TransactionId()),
-            EntryKind.LimitWarned => ReadLimitWarned(ref reader, time),
+            EntryKind.LimitWarned => ReadLimitWarned(ref reader, time, hasCause: false),
+            EntryKind.LimitWarnedWithCause => ReadLimitWarned(ref reader, time, hasCause: true),
             EntryKind.DayBegun => new DayBegun(time, reader.Time(), reader.Time()),
             EntryKind.BooksClosed => new BooksClosed(time, reader.Time(), reader.Flag()),
             EntryKind.TimePassed => new TimePassed(time),
@@ -228,13 +230,12 @@ public static partial class EntryCodec
         HoldCommitted => EntryKind.HoldCommitted,
         HoldReleased => EntryKind.HoldReleased,
         TransactionAborted => EntryKind.TransactionAborted,
-        AccountChanged { DebitLimits: { } limits } =>
-            AreExtended(limits) ? EntryKind.ExtendedLimitsChanged : EntryKind.LimitedAccountChanged,
+        AccountChanged { DebitLimits: { } limits } => KindOf(FormOf(limits)),
         AccountChanged => EntryKind.AccountChanged,
         DayBegun => EntryKind.DayBegun,
         LimitPeriodSet => EntryKind.LimitPeriodSet,
         LimitsPassed => EntryKind.LimitsPassed,
-        LimitWarned => EntryKind.LimitWarned,
+        LimitWarned warned => warned.CountsPending ? EntryKind.LimitWarned : EntryKind.LimitWarnedWithCause,
         BooksClosed => EntryKind.BooksClosed,
         TimePassed => EntryKind.TimePassed,
         SettingChanged => EntryKind.SettingChanged,
@@ -276,7 +277,7 @@ public static partial class EntryCodec
 
         if (changed.DebitLimits is { } limits)
         {
-            Write(ref writer, limits, AreExtended(limits));
+            Write(ref writer, limits, FormOf(limits));
         }
     }
 
@@ -444,4 +445,10 @@ internal enum EntryKind
     LimitPeriodSet = 39,
     LimitsPassed = 40,
     LimitWarned = 41,
+
+    /// <summary><see cref="Ledger.AccountChanged"/> with a debit limit that warns at several shares.</summary>
+    ThresholdsChanged = 42,
+
+    /// <summary><see cref="Ledger.LimitWarned"/> with the share that posted debits have reached, or for a refusal.</summary>
+    LimitWarnedWithCause = 43,
 }

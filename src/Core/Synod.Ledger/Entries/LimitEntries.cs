@@ -18,7 +18,16 @@ public sealed record LimitPeriodSet(Timestamp Timestamp, AccountId Id, LimitPeri
 /// <param name="Id">That transaction.</param>
 public sealed record LimitsPassed(Timestamp Timestamp, TransactionId Id) : Entry(Timestamp);
 
-/// <summary>The debit before this entry has used the share of a limit at which the ledger warns.</summary>
+/// <summary>The debit before this entry has reached a share of a limit at which the ledger warns, or the limit has refused one.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
-/// <param name="Limit">The limit after that debit.</param>
-public sealed record LimitWarned(Timestamp Timestamp, AccountDebitLimit Limit) : Entry(Timestamp);
+/// <param name="Limit">The limit at this entry, with the cause.</param>
+public sealed record LimitWarned(Timestamp Timestamp, AccountDebitLimit Limit) : Entry(Timestamp)
+{
+    /// <summary>
+    /// The setting from which on a shard's warnings count posted amounts. Before it, they count pending ones too, as in store format 12.
+    /// </summary>
+    internal const string RuleSetting = "limit-warnings";
+
+    /// <summary>True for a warning from before the <see cref="RuleSetting"/>, which states no cause.</summary>
+    internal bool CountsPending => Limit is { ReachedPercent: null, HasRefused: false };
+}

@@ -19,7 +19,13 @@ public sealed partial class BlockDraft
             return null;
         }
 
-        var companions = new Companions([], [.. limits?.Warnings ?? [], .. decision.Following ?? []]);
+        var companions = new Companions([], []);
+        if (limits is { Warnings: [_, ..] warnings })
+        {
+            AddWarnings(companions, warnings);
+        }
+
+        companions.After.AddRange(decision.Following ?? []);
         foreach (var account in missing)
         {
             AddOpening(companions, account);

@@ -187,11 +187,15 @@ public sealed partial class BlockDraft
         var entry = Overlay.ReservationRules.EndOfDue(reservation);
         var touched = Overlay.Grants.Touched.Length;
         Overlay.Stage(entry);
-        if (!HasRoomWithLapses(entry, Metadata.None, companions: null) || !TryAppend(entry, Metadata.None, default, out _))
+        var companions = CompanionsOf(entry, decision: default, missing: [], frozen: null);
+        var isReady = HasRoomWithLapses(entry, Metadata.None, companions)
+            && (companions is null || TryPrecede(entry, Metadata.None, companions));
+        if (!isReady || !TryAppend(entry, Metadata.None, default, out _))
         {
             return false;
         }
 
+        companions?.After.ForEach(AppendAccepted);
         LapseTouched(touched);
         return true;
     }

@@ -40,6 +40,9 @@ public sealed class TransferList(IReadOnlyList<Transfer> items) : ValueList<Tran
     internal BigInteger NetDebitOf(AccountId id) => this.Aggregate(
         BigInteger.Zero, (sum, one) => sum + (one.Debit == id ? one.Amount.Value : 0) - (one.Credit == id ? one.Amount.Value : 0));
 
+    /// <summary>The sum of the transfers that debit an account. It must fit, as those of an accepted entry do.</summary>
+    internal UInt128 DebitsOf(AccountId id) => this.Aggregate(UInt128.Zero, (sum, one) => one.Debit == id ? sum + one.Amount.Value : sum);
+
     /// <summary>The same transfers less a part of each.</summary>
     public TransferList Less(TransferList part) => new([.. this.Zip(
         part, (transfer, less) => transfer with { Amount = new Amount(checked(transfer.Amount.Value - less.Amount.Value)) })]);

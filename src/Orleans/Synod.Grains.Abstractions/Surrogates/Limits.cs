@@ -3,16 +3,18 @@ using Riok.Mapperly.Abstractions;
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimit")]
-internal record struct DebitLimitSurrogate(LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent, bool CapsIncoming);
+internal record struct DebitLimitSurrogate(
+    LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent, bool CapsIncoming, int[]? WarnAtPercents);
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimitUsage")]
 internal record struct DebitLimitUsageSurrogate(
-    LimitPeriod Per, Amount Amount, Amount Used, Timestamp ResetsAt, int? StartDay, int? WarnAtPercent, Amount Extra);
+    LimitPeriod Per, Amount Amount, Amount Used, Timestamp ResetsAt, int? StartDay, int? WarnAtPercent, Amount Extra,
+    int[]? WarnAtPercents);
 
 [GenerateSerializer, Immutable, Alias("synod.AccountDebitLimit")]
 internal record struct AccountDebitLimitSurrogate(
     AccountId Account, Asset Asset, LimitPeriod Per, Amount Amount, Amount Used, Timestamp ResetsAt, int? StartDay, int? WarnAtPercent,
-    Amount Extra);
+    Amount Extra, int[]? WarnAtPercents, int? ReachedPercent, bool HasRefused);
 
 [GenerateSerializer, Immutable, Alias("synod.PeriodChange")]
 internal record struct PeriodChangeSurrogate(LimitPeriod Per, Timestamp ResetsAt, Amount? Extra, bool Reset);

@@ -34,6 +34,8 @@ internal sealed partial class BlockOverlay
 
     public TransferRules TransferRules => new(this);
 
+    public WarningRules WarningRules => new(this);
+
     /// <summary>
     /// The account side whose reservations caused the refusal of the last staged entry; null if it was not refused for that reason.
     /// </summary>

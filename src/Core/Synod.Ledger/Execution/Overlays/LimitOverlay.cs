@@ -9,6 +9,9 @@ internal sealed class LimitOverlay(LimitBook book)
 {
     private PeriodEnds? _ends;
 
+    // The counters that only captures have changed. They stay out of Touched, since the state digest has no record for a capture.
+    private Dictionary<int, LimitCounter[]>? _captured;
+
     /// <summary>The accounts whose limits the block touched, by place, with their counters after it; null for none.</summary>
     public OrderedDictionary<int, LimitCounter[]>? Touched { get; private set; }
 
@@ -28,11 +31,13 @@ internal sealed class LimitOverlay(LimitBook book)
     public bool AreNone => Touched is null && book.ByPlace.Count == 0;
 
     /// <summary>True if no committed entry has changed a counter or begun a day.</summary>
-    public bool AreUntouched => Touched is null && _ends is null;
+    public bool AreUntouched => Touched is null && _captured is null && _ends is null;
 
     /// <summary>The counters of the account at a place, after the committed entries.</summary>
     public LimitCounter[] CountersAt(int place) =>
-        Touched is not null && Touched.TryGetValue(place, out var counters) ? counters : book.Of(place);
+        Touched is not null && Touched.TryGetValue(place, out var counters)
+            ? counters
+            : _captured?.GetValueOrDefault(place) ?? book.Of(place);
 
     /// <summary>The bytes by which the staged entry grows the counters, as <see cref="StateSize"/> estimates them.</summary>
     public long BytesAdded()
@@ -57,10 +62,18 @@ internal sealed class LimitOverlay(LimitBook book)
             return;
         }
 
-        Touched ??= [];
         foreach (var (place, counters) in staged.Accounts)
         {
-            Touched[place] = counters;
+            if (staged.IsCapture && Touched?.ContainsKey(place) != true)
+            {
+                _captured ??= [];
+                _captured[place] = counters;
+            }
+            else
+            {
+                Touched ??= [];
+                Touched[place] = counters;
+            }
         }
     }
 
@@ -68,12 +81,18 @@ internal sealed class LimitOverlay(LimitBook book)
     public void MergeInto(LimitBook target)
     {
         target.Ends = Ends;
-        if (Touched is null)
+        MergeInto(target, _captured);
+        MergeInto(target, Touched);
+    }
+
+    private static void MergeInto(LimitBook target, IReadOnlyDictionary<int, LimitCounter[]>? changed)
+    {
+        if (changed is null)
         {
             return;
         }
 
-        foreach (var (place, counters) in Touched)
+        foreach (var (place, counters) in changed)
         {
             target.Set(place, counters);
         }

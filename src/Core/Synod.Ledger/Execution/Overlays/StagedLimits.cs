@@ -12,7 +12,10 @@ internal sealed class StagedLimits
     /// <summary>True if a debit passes limits, and would otherwise count. A <see cref="LimitsPassed"/> must precede it.</summary>
     public bool AvoidsCount { get; set; }
 
-    /// <summary>The warnings that must follow it.</summary>
+    /// <summary>True if it posts a part of a reservation or leg, and leaves a rest.</summary>
+    public bool IsCapture { get; init; }
+
+    /// <summary>The warnings that it causes. Before the <see cref="LimitWarned.RuleSetting"/>, it has those of both rules.</summary>
     public List<LimitWarned> Warnings { get; } = [];
 
     /// <summary>True if it needs any of these entries.</summary>

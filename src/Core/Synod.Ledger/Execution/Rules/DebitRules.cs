@@ -55,6 +55,24 @@ internal readonly struct DebitRules(BlockOverlay block)
     public void StageRelease(TransactionId id, TransferList remained, TransferList? posted) =>
         _ = StageCounters(new DebitChange(id, Opened: null), remained, posted is null ? [] : posted.AsSpan(), mayExceed: true);
 
+    /// <summary>Notes that a part of a reservation or leg is posted, and that a rest stays open.</summary>
+    public void StageCapture(TransactionId id, TransferList remained, TransferList part)
+    {
+        if (Limits.AreNone)
+        {
+            return;
+        }
+
+        foreach (var (account, change) in SumByLimitedAccount(default, remained.AsSpan(), part.AsSpan()))
+        {
+            var before = CountersOf(account);
+            var counters = Array.ConvertAll(before, counter => counter.AfterCapture(id, left: change.Fall));
+            Limits.Staged ??= new() { IsCapture = true };
+            Limits.Staged.Accounts.Add((Accounts.FindNumber(account), counters));
+            block.WarningRules.NoteDue(account, before, counters);
+        }
+    }
+
     private Refusal? StageCounters(DebitChange empty, TransferList? remained, ReadOnlySpan<Transfer> debited, bool mayExceed)
     {
         if (Limits.AreNone && !Accounts.StagesLimits)
@@ -94,22 +112,12 @@ internal readonly struct DebitRules(BlockOverlay block)
             return refusal;
         }
 
-        for (var i = 0; i < counters.Length; i++)
-        {
-            var before = counters[i];
-            counters[i] = before.After(change, Limits.Ends);
-            if (isRise && counters[i].IsAtThreshold && MayWarnAfter(before))
-            {
-                staged.Warnings.Add(new LimitWarned(Time, counters[i].Report(block.Existing(id), counters[i].EndsAt)));
-            }
-        }
-
-        staged.Accounts.Add((Accounts.FindNumber(id), counters));
+        var ends = Limits.Ends;
+        var after = Array.ConvertAll(counters, counter => counter.After(change, ends));
+        staged.Accounts.Add((Accounts.FindNumber(id), after));
+        block.WarningRules.NoteDue(id, counters, after);
         return null;
     }
-
-    /// <summary>True if a limit has not warned yet, or if releases have since taken its use below the threshold.</summary>
-    private static bool MayWarnAfter(LimitCounter before) => !before.HasWarned || !before.IsAtThreshold;
 
     /// <summary>Begins the weeks and anniversary months that are not running. Only a leader's trial can; elsewhere it is false.</summary>
     private bool TryBeginOwnPeriods(StagedLimits staged, AccountId id, LimitCounter[] counters)

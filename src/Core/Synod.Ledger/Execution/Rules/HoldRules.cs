@@ -54,7 +54,11 @@ internal readonly struct HoldRules(BlockOverlay block)
             block.Apply(posted[i], Amount.Zero, posted[i].Amount);
         }
 
-        if (capture is not { IsLast: false })
+        if (capture is { IsLast: false })
+        {
+            block.DebitRules.StageCapture(hold.Id, hold.Transfers, posted ?? new TransferList([]));
+        }
+        else
         {
             block.DebitRules.StageRelease(hold.Id, hold.Transfers, posted);
         }

@@ -1,8 +1,8 @@
 namespace Synod.Ledger;
 
 /// <summary>
-/// The entries about debit limits themselves: a change of an account's limits, the start of a period, and a warning
-/// (docs/internals/debit-limits.md). <see cref="DebitRules"/> counts the debits.
+/// The entries about debit limits themselves: a change of an account's limits, and the start of a period
+/// (docs/internals/debit-limits.md). <see cref="DebitRules"/> counts the debits, and <see cref="WarningRules"/> warns.
 /// </summary>
 internal readonly struct LimitRules(BlockOverlay block)
 {
@@ -32,10 +32,27 @@ internal readonly struct LimitRules(BlockOverlay block)
 
         Limits.Staged = new();
         Limits.Staged.Accounts.Add((place, entry.DebitLimits?.Select(CounterOf).ToArray() ?? []));
-        return entry.DebitLimits is null ? null : block.RefusalInConsortium("debit limits");
+
+        // The ledger itself repeats limits that the account or the chart has. Those have passed the format gate, and must not fail.
+        var areNew = entry.DebitLimits is { } limits
+            && !limits.Equals(LimitsOf(entry.Id)) && !limits.Equals(block.Chart.DebitLimitsOf(entry.Id));
+        return areNew ? RefusalOfTerms(entry.DebitLimits!) : null;
 
         LimitCounter CounterOf(DebitLimit limit) =>
             Array.Find(before, counter => counter.Limit.Per == limit.Per)?.Under(limit) ?? new(limit);
+    }
+
+    /// <summary>Refuses the limits of an account or a chart if the ledger's kind or the store's format lacks them.</summary>
+    public Refusal? RefusalOfTerms(IEnumerable<DebitLimit> limits)
+    {
+        if (block.RefusalInConsortium("debit limits") is { } refusal)
+        {
+            return refusal;
+        }
+
+        return limits.Any(limit => limit.HasSeveralThresholds)
+            ? block.Use(StoreFeature.SeveralThresholds, StoreFeature.BeyondMaxFormat)
+            : null;
     }
 
     /// <summary>Stages an entry that begins or resets a limit's period, or gives it an extra amount.</summary>
@@ -50,24 +67,8 @@ internal readonly struct LimitRules(BlockOverlay block)
         return null;
     }
 
-    /// <summary>Stages a warning. The limit must be at its threshold, and the warning must report its counter exactly.</summary>
-    public Refusal? StageWarning(LimitWarned entry)
-    {
-        var id = entry.Limit.Account;
-        if (FindCounter(id, entry.Limit.Per) is not { IsAtThreshold: true } counter
-            || !counter.IsRunning(Time)
-            || entry.Limit != counter.Report(block.Existing(id), counter.EndsAt)
-            || (counter.HasWarned && Limits.DueWarnings?.Contains(entry) != true))
-        {
-            return LimitRefusals.NoWarning(entry);
-        }
-
-        StageCounter(id, counter with { HasWarned = true });
-        Limits.Staged!.Warnings.AddRange(Limits.DueWarnings?.Where(due => due != entry) ?? []);
-        return null;
-    }
-
-    private void StageCounter(AccountId id, LimitCounter changed)
+    /// <summary>Stages new values for one limit of an account.</summary>
+    public void StageCounter(AccountId id, LimitCounter changed)
     {
         var place = Accounts.FindNumber(id);
         var counters = Array.ConvertAll(Limits.CountersAt(place), counter => counter.Limit.Per == changed.Limit.Per ? changed : counter);

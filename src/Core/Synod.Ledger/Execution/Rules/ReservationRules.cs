@@ -51,6 +51,10 @@ internal readonly struct ReservationRules(BlockOverlay block)
         {
             block.DebitRules.StageRelease(reservation.Id, left, part);
         }
+        else
+        {
+            block.DebitRules.StageCapture(reservation.Id, left, part);
+        }
 
         block.Ending = block.GrantRules.StageDraws(reservation, part, releasedAt: null);
         return null;

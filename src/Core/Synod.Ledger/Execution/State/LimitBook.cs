@@ -66,6 +66,7 @@ public sealed class AccountLimits
             {
                 StartDay = limit.StartDay,
                 WarnAtPercent = limit.WarnAtPercent,
+                WarnAtPercents = limit.WarnAtPercents,
                 Extra = counter.Extra,
             });
         }

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Synod.Ledger;
 
-/// <content>The additions of versions 12 and 13: the ends of the shard's periods, and debit limits.</content>
+/// <content>The additions of versions 12, 13 and 15: the ends of the shard's periods, and debit limits.</content>
 public static partial class SnapshotCodec
 {
-    private static void WriteLimits(ref ByteWriter writer, StateCopy state)
+    private static void WriteLimits(ref ByteWriter writer, StateCopy state, byte version)
     {
         writer.Time(state.Ends.Day);
         writer.Time(state.Ends.Month);
@@ -14,7 +14,7 @@ public static partial class SnapshotCodec
         {
             writer.U32(place);
             var limits = new ValueList<DebitLimit>(Array.ConvertAll(counters, counter => counter.Limit));
-            EntryCodec.Write(ref writer, limits, isExtended: true);
+            EntryCodec.Write(ref writer, limits, LimitFormOf(version));
             foreach (var counter in counters)
             {
                 writer.Time(counter.EndsAt);
@@ -27,9 +27,20 @@ public static partial class SnapshotCodec
                 }
 
                 StateDigest.WriteExtendedState(ref writer, counter);
+                if (version >= OfFormat13)
+                {
+                    StateDigest.WriteWarningState(ref writer, counter);
+                }
             }
         }
     }
+
+    private static LimitForm LimitFormOf(byte version) => version switch
+    {
+        >= OfFormat13 => LimitForm.WithThresholds,
+        >= WithExtendedLimits => LimitForm.Extended,
+        _ => LimitForm.Plain,
+    };
 
     private static void ReadLimits(ref ByteReader reader, ShardState state, byte version)
     {
@@ -52,17 +63,18 @@ public static partial class SnapshotCodec
             }
 
             before = place;
-            var limits = EntryCodec.ReadDebitLimits(ref reader, isExtended);
+            var limits = EntryCodec.ReadDebitLimits(ref reader, LimitFormOf(version));
             var counters = new LimitCounter[limits.Count];
             for (var number = 0; number < counters.Length; number++)
             {
-                var counter = ReadCounter(ref reader, limits[number], state);
+                var counter = ReadCounter(ref reader, state.AccountBook.IdAt((int)place), limits[number], state);
                 if (!isExtended && counter.EndsAt > book.Ends.Of(counter.Limit.Per))
                 {
                     throw reader.Fault("a debit limit counts a period that the shard has not begun");
                 }
 
-                counters[number] = isExtended ? ReadExtendedState(ref reader, counter, changed.Change.Revision) : counter;
+                counter = isExtended ? ReadExtendedState(ref reader, counter, changed.Change.Revision) : counter;
+                counters[number] = version >= OfFormat13 ? ReadWarningState(ref reader, counter) : counter;
             }
 
             book.Set((int)place, counters);
@@ -70,7 +82,7 @@ public static partial class SnapshotCodec
         }
     }
 
-    private static LimitCounter ReadCounter(ref ByteReader reader, DebitLimit limit, ShardState state)
+    private static LimitCounter ReadCounter(ref ByteReader reader, AccountId account, DebitLimit limit, ShardState state)
     {
         var end = reader.Time();
         var used = reader.Amount().Value;
@@ -82,18 +94,34 @@ public static partial class SnapshotCodec
             // Otherwise a release could give back more than is used.
             var id = reader.TransactionId();
             var counted = reader.Amount().Value;
-            var isOpen = state.PendingBook.TryGet(id, out _) || state.HoldBook.TryGet(id, out _);
-            if (!isOpen || before.AsSpan().SequenceCompareTo(id.AsSpan()) >= 0 || counted == 0 || counted > rest)
+            var remaining = FindOpenTransfers(state, id);
+            if (remaining is null || before.AsSpan().SequenceCompareTo(id.AsSpan()) >= 0 || counted == 0 || counted > rest)
             {
                 throw reader.Fault($"a debit limit cannot have counted '{id}' like that");
             }
 
             before = id;
+
+            // Version 2.0 left the parts that were posted in the counted amount.
+            counted = UInt128.Min(counted, remaining.DebitsOf(account));
             rest -= counted;
-            open.Add(id, counted);
+            if (counted > 0)
+            {
+                open.Add(id, counted);
+            }
         }
 
-        return new LimitCounter(limit) { EndsAt = end, Used = used, Open = open.ToImmutable() };
+        return new LimitCounter(limit) { EndsAt = end, Used = used, Open = open.ToImmutable(), Pending = used - rest };
+    }
+
+    private static TransferList? FindOpenTransfers(ShardState state, TransactionId id)
+    {
+        if (state.PendingBook.TryGet(id, out var reservation))
+        {
+            return reservation.Transfers;
+        }
+
+        return state.HoldBook.TryGet(id, out var placed) ? placed.Hold.Transfers : null;
     }
 
     private static LimitCounter ReadExtendedState(ref ByteReader reader, LimitCounter counter, int revision)
@@ -106,6 +134,15 @@ public static partial class SnapshotCodec
             throw reader.Fault("a debit limit was reset by a revision that its account has not reached");
         }
 
-        return counter with { Extra = extra, HasWarned = hasWarned, ResetRevision = (int)resetRevision };
+        var warnedPercent = hasWarned ? counter.Limit.WarnAtPercent ?? 0 : 0;
+        return counter with { Extra = extra, WarnedPercent = warnedPercent, ResetRevision = (int)resetRevision };
+    }
+
+    private static LimitCounter ReadWarningState(ref ByteReader reader, LimitCounter counter)
+    {
+        counter = counter with { WarnedPercent = reader.U8(), RefusedAt = reader.Time() };
+        return !counter.HasWarned || counter.Limit.Thresholds().Contains(counter.WarnedPercent)
+            ? counter
+            : throw reader.Fault("a debit limit has warned of a share that it does not have");
     }
 }

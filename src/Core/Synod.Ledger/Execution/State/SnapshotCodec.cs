@@ -12,7 +12,7 @@ public static partial class SnapshotCodec
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
     // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, version 10 no changed
     // grants and no notes, version 11 no debit limits, version 12 only the limits of 1.9, and version 13 no ledger with marked event ids.
-    // All of them are read.
+    // Version 14 has only the state of store format 12. All of them are read.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -27,6 +27,7 @@ public static partial class SnapshotCodec
     private const byte WithLimits = 12;
     private const byte WithExtendedLimits = 13;
     private const byte WithMarkedIds = 14;
+    private const byte OfFormat13 = 15;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -85,7 +86,7 @@ public static partial class SnapshotCodec
 
         if (version >= WithLimits)
         {
-            WriteLimits(ref writer, state);
+            WriteLimits(ref writer, state, version);
         }
 
         writer.Flush();
@@ -108,7 +109,7 @@ public static partial class SnapshotCodec
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithMarkedIds);
+        var version = reader.Version(WithoutHolds, OfFormat13);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -169,6 +170,11 @@ public static partial class SnapshotCodec
     // The versions above 9 are valid only for a state that needs them. A reader drops any other, and replays the whole chain.
     private static byte VersionOf(StateCopy state)
     {
+        if (state.HasWarningState)
+        {
+            return OfFormat13;
+        }
+
         if (state.Ledgers.Any(ledger => ledger.Entry.MarksEventIds))
         {
             return WithMarkedIds;

@@ -17,6 +17,7 @@ internal static class StateDigest
     private const byte NoteTag = 0x4E;
     private const byte LimitTag = 0x4C;
     private const byte ExtendedLimitTag = 0x58;
+    private const byte WarningTag = 0x57;
 
     // The input of the hash is not kept, and may have a megabyte. It goes through a buffer that fits the CPU cache.
     private const int PieceBytes = 1 << 14;
@@ -120,6 +121,13 @@ internal static class StateDigest
         writer.U32(counter.ResetRevision);
     }
 
+    /// <summary>Writes the values of a debit limit that version 2.0 lacks, as digests and snapshots have them.</summary>
+    public static void WriteWarningState(ref ByteWriter writer, LimitCounter counter)
+    {
+        writer.U8((byte)counter.WarnedPercent);
+        writer.Time(counter.RefusedAt);
+    }
+
     /// <summary>Reads an account record.</summary>
     /// <param name="name">Receives the name; long enough for any.</param>
     /// <param name="before">The terms of the account before, which are shared if they are equal. Null for none.</param>
@@ -167,6 +175,12 @@ internal static class StateDigest
                 {
                     writer.U8(ExtendedLimitTag);
                     WriteExtendedState(ref writer, counter);
+                }
+
+                if (counter.HasWarningState)
+                {
+                    writer.U8(WarningTag);
+                    WriteWarningState(ref writer, counter);
                 }
             }
         }
