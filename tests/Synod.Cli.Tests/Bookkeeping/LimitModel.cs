@@ -47,7 +47,11 @@ internal sealed class LimitModel
         foreach (var terms in limits)
         {
             var limit = before.Find(old => old.Terms.Per == terms.Per) ?? Begin(account, terms, since: Step - 1);
-            limit.HasWarned &= terms with { StartDay = limit.Terms.StartDay } == limit.Terms;
+            if (terms with { StartDay = limit.Terms.StartDay } != limit.Terms)
+            {
+                limit.Warned.Clear();
+            }
+
             limit.Terms = terms;
             limit.End = NextStartOf(terms);
             _limits.Add(limit);
@@ -58,11 +62,16 @@ internal sealed class LimitModel
     {
         var limit = LimitsOf(account).Single(one => one.Terms.Per == change.Per);
         var extra = (int?)change.Extra?.Value ?? limit.Extra;
-        limit.HasWarned &= !change.Reset && extra == limit.Extra;
+        if (change.Reset || extra != limit.Extra)
+        {
+            limit.Warned.Clear();
+        }
+
         limit.Extra = extra;
         if (change.Reset)
         {
             limit.Since = Step;
+            limit.Posted = 0;
         }
     }
 
@@ -83,7 +92,7 @@ internal sealed class LimitModel
             return new Debit(transfer.Debit, kept, amount - kept);
         }).ToLookup(debit => isAway(debit.Payer));
 
-        // The other shard holds its leg first, and may warn although the home then refuses.
+        // The other shard holds its leg first, so its refusal comes first.
         var before = _coins.Count;
         if ((Take(transaction, [.. debits[true]]) ?? Take(transaction, [.. debits[false]])) is { } refusing)
         {
@@ -92,7 +101,24 @@ internal sealed class LimitModel
         }
 
         Release(transaction.Replaces);
+        WarnOfPostings();
         return null;
+    }
+
+    /// <summary>Warns for each limit that has more posted coins than at the last call, and has thereby reached a new threshold.</summary>
+    public void WarnOfPostings()
+    {
+        foreach (var limit in _limits)
+        {
+            var posted = _coins.Count(coin => coin.Payer == limit.Account && coin.Step > limit.Since && coin.Reservation is null);
+            var reached = limit.Terms.Thresholds().LastOrDefault(percent => 100 * posted >= percent * limit.Allowed);
+            if (posted > limit.Posted && reached > 0 && !limit.Warned.Exists(earlier => earlier.Percent == reached))
+            {
+                Warn(limit, reached);
+            }
+
+            limit.Posted = posted;
+        }
     }
 
     public void Post(TransactionId reservation, AccountId payer, int amount) => Move(payer, reservation, amount, to: null);
@@ -104,10 +130,15 @@ internal sealed class LimitModel
         var counted = debits.Where(debit => debit.New > 0 && !transaction.PastLimits).ToArray();
         if (!transaction.PastOverdraft && counted.Select(FindRefusing).FirstOrDefault(limit => limit is not null) is { } refusing)
         {
+            var isQuiet = refusing.Warned is [.., (null, var time)] && Now < time.AddHours(1);
+            if (!isQuiet && refusing.Terms.Thresholds().Count > 0)
+            {
+                Warn(refusing, percent: null);
+            }
+
             return Describe(refusing);
         }
 
-        var wereAtThreshold = _limits.FindAll(IsAtThreshold);
         TransactionId? reservation = transaction.Pending is null ? null : transaction.Id;
         var step = transaction.PastLimits ? -1 : Step;
         foreach (var (payer, kept, count) in debits)
@@ -116,19 +147,14 @@ internal sealed class LimitModel
             _coins.AddRange(Enumerable.Range(0, count).Select(_ => new Coin(payer, step) { Reservation = reservation }));
         }
 
-        foreach (var limit in counted.SelectMany(debit => LimitsOf(debit.Payer)))
-        {
-            if (IsAtThreshold(limit) && !(limit.HasWarned && wereAtThreshold.Contains(limit)))
-            {
-                limit.HasWarned = true;
-                Warnings.Add(Describe(limit));
-            }
-        }
-
         return null;
     }
 
-    private bool IsAtThreshold(Limit limit) => 100 * Used(limit) >= limit.Terms.WarnAtPercent * limit.Allowed;
+    private void Warn(Limit limit, int? percent)
+    {
+        limit.Warned.Add((percent, Now));
+        Warnings.Add(Describe(limit) with { ReachedPercent = percent, HasRefused = percent is null });
+    }
 
     private Limit? FindRefusing(Debit debit)
     {
@@ -146,6 +172,7 @@ internal sealed class LimitModel
         {
             StartDay = limit.Terms.StartDay,
             WarnAtPercent = limit.Terms.WarnAtPercent,
+            WarnAtPercents = limit.Terms.WarnAtPercents,
             Extra = new((uint)limit.Extra),
         };
 
@@ -193,7 +220,10 @@ internal sealed class LimitModel
 
         public int Extra { get; set; }
 
-        public bool HasWarned { get; set; }
+        public int Posted { get; set; }
+
+        /// <summary>Its warnings since it was armed. That of a refusal has no percent.</summary>
+        public List<(int? Percent, DateTime Time)> Warned { get; } = [];
 
         public int Allowed => (int)Terms.Amount.Value + Extra;
     }

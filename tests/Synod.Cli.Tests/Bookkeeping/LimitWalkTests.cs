@@ -148,8 +148,8 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         {
             var most = per switch { LimitPeriod.Day => 250, LimitPeriod.Week => 600, _ => 900 };
             var limit = Array.Find(present, one => one.Per == per) is { } kept && _random.Next(2) == 0
-                ? new DebitLimit(per, kept.Amount) { WarnAtPercent = kept.WarnAtPercent }
-                : new DebitLimit(per, new((uint)_random.Next(most))) { WarnAtPercent = _random.Next(4) == 0 ? null : _random.Next(1, 101) };
+                ? new DebitLimit(per, kept.Amount) { WarnAtPercent = kept.WarnAtPercent, WarnAtPercents = kept.WarnAtPercents }
+                : new DebitLimit(per, new((uint)_random.Next(most))).WithThresholds(ThresholdsFrom(_random.Next(1, 101)));
             int?[] days = per switch
             {
                 LimitPeriod.Day => [null],
@@ -183,6 +183,9 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         Note(isReset ? "reset" : "extra");
     }
 
+    private static int[] ThresholdsFrom(int highest) =>
+        [.. Enumerable.Range(1, highest % 4).Select(part => highest / part).Where(percent => percent > 0).Distinct()];
+
     // An agent's first accepted payment opens its account, with the chart's limits.
     private async Task PayAsAgentAsync(AccountId agent)
     {
@@ -202,6 +205,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         else if (isNew)
         {
             _model.SetLimits(agent, []);
+            _model.Warnings.RemoveAll(warning => warning.Account == agent);
         }
     }
 
@@ -316,11 +320,13 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
 
         if (isCapture && !part.SequenceEqual(left))
         {
+            _model.WarnOfPostings();
             Note("capture");
             return;
         }
 
         Close(open.Id, "post");
+        _model.WarnOfPostings();
     }
 
     private void Close(TransactionId reservation, string kind)
@@ -347,6 +353,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
             Assert.Equal(
                 $"{_model.Step} {read.Id}: {_model.Reserved(read.Id)} reserved, {string.Join(", ", UsagesOf(read.Id))}",
                 $"{_model.Step} {read.Id}: {read.DebitsPending} reserved, {string.Join(", ", read.DebitLimits ?? [])}");
+            Assert.Equal(UsagesOf(read.Id), read.DebitLimits ?? []);
         }
     }
 
@@ -388,8 +395,10 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
             _seen[$"{ofPeriod.Key} warning"] = ofPeriod.Count();
         }
 
-        static AccountDebitLimit[] ByAccount(List<AccountDebitLimit> all) =>
-            [.. all.OrderBy(warning => warning.Account.Value, StringComparer.Ordinal)];
+        // A successor's leg may be posted before or after the leg that it replaces is released.
+        IEnumerable<AccountDebitLimit> ByAccount(List<AccountDebitLimit> all) => all
+            .Select(warning => _layout.Shards > 1 ? warning with { Used = default } : warning)
+            .OrderBy(warning => warning.Account.Value, StringComparer.Ordinal);
     }
 
     private async Task CompareMirrorAsync()
@@ -411,6 +420,7 @@ public sealed class LimitWalkTests(ITestOutputHelper output) : IDisposable
         {
             StartDay = limit.StartDay,
             WarnAtPercent = limit.WarnAtPercent,
+            WarnAtPercents = limit.WarnAtPercents,
             Extra = limit.Extra,
         });
 

@@ -40,7 +40,7 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
         new ValueList<ShardEnd>([new("p/other/0", new(new(LedgerName.Parse("other"), 0), 1, default, 5, default, default, default, 7))]),
         new DebitLimit[]
         {
-            new(LimitPeriod.Day, new Amount(4)) { CapsIncoming = true },
+            new(LimitPeriod.Day, new Amount(4)) { CapsIncoming = true, WarnAtPercents = [5, 7] },
             new(LimitPeriod.Week, new Amount(6)) { StartDay = 2, WarnAtPercent = 3 },
         },
         new[] { LimitPeriod.Month }, new ValueList<NewestLeg>([new(Ada, 9)]),

@@ -78,6 +78,26 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task Thresholds_count_posted_amounts_and_a_refusal_warns() => RunAsync(Feature.Rules, async bank =>
+    {
+        await GiveBudgetAsync(bank);
+        await ThresholdsAsync("[50, 50]").IsMalformed("$.debitLimits[0].warnAtPercents");
+        await ThresholdsAsync("[0]").IsMalformed("$.debitLimits[0].warnAtPercents[0]");
+        await ThresholdsAsync("[100, 50]").Is(200, "debitLimits.0.warnAtPercents.*=50 100");
+
+        await bank.PayAsync("my:1", 100, Pending, "my:ada", "my:bob").Is(201);
+        await bank.PostAsync("transactions/my:1/post", """{"amounts": ["60"]}""").Is(201);
+        await bank.PayAsync("my:2", 50, Pending, "my:ada", "my:bob").Refuses("422 debit-limit-exceeded");
+
+        await bank.GetAsync("events?kind=limit-warning&prefix=my:a").Is(
+            200, "events.*.data.debitLimit.used=60 60", "events.0.data.debitLimit.reachedPercent=50",
+            "events.1.data.debitLimit.hasRefused=true");
+
+        Task<Answer> ThresholdsAsync(string percents) =>
+            bank.PatchAsync(Ada, $$"""{"debitLimits": [{"per": "month", "amount": "100", "warnAtPercents": {{percents}}}]}""");
+    });
+
+    [ContractFact]
     public Task A_webhook_sends_warnings() => RunAsync(Feature.Webhooks, async bank =>
     {
         await using var receiver = await WebhookReceiver.StartAsync();

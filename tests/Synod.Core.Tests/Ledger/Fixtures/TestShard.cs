@@ -38,11 +38,23 @@ internal sealed class TestShard
             field = value;
             value.Entropy = _random.NextBytes;
             value.Calendar = Calendar;
+            value.MaxFormat = MaxFormat;
         }
     }
 
     /// <summary>The calendar of the drafts that begin from now on; null for none.</summary>
     public LedgerCalendar? Calendar { get; set; }
+
+    /// <summary>The highest store format that the draft in hand and all later ones may need.</summary>
+    public int MaxFormat
+    {
+        get;
+        set
+        {
+            field = value;
+            Draft.MaxFormat = value;
+        }
+    } = StoreFormats.Newest;
 
     public List<byte[]> Blocks { get; } = [];
 

@@ -36,7 +36,7 @@ public sealed class ChartLimitTests : IDisposable
         Assert.Equal(Make.Account("agents:1"), _shard.Exceeds(Pay("a", 21, "agents:1")).DebitLimit!.Account);
         Assert.True(_shard.Draft.IsEmpty);
 
-        Assert.Equal("2 38 2 38 39 3 41", _shard.KindsOf(Make.Post("a", Make.Move("agents:1", "agents:2", 15))));
+        Assert.Equal("18 2 38 2 38 39 3 43", _shard.KindsOf(Make.Post("a", Make.Move("agents:1", "agents:2", 15))));
         Assert.IsType<Outcome.Applied>(_shard.Do(Columns(Pay("b", 7, "agents:3")), 0));
         Assert.Equal(["15", "0", "7"], [_shard.Used("agents:1"), _shard.Used("agents:2"), _shard.Used("agents:3")]);
     }

@@ -193,33 +193,63 @@ public class CrossShardLimitTests
     }
 
     [Fact]
-    public async Task A_leg_can_warn_and_then_be_aborted()
+    public async Task A_leg_warns_only_when_it_is_posted()
     {
         await using var bank = await StartWarningAsync();
         await bank.SubmitAsync(new ChangeAccount(Other, null) { Overdraft = Overdraft.None });
 
         Assert.Equal(nameof(RefusalCode.InsufficientFunds), Say(await bank.SubmitAsync(AsLeg("aborted", 90))));
         Assert.Equal("0", await UsedAsync(bank));
-        await bank.SubmitAsync(Pay("paid", null, (Agent, Near, 95)));
+        await bank.SubmitAsync(new ChangeAccount(Other, null) { Overdraft = Overdraft.Unlimited });
+        await bank.SubmitAsync(AsLeg("estimate", 95) with { Pending = Pending });
+        await bank.SubmitAsync(new CapturePending(TransactionId.Parse("first"), TransactionId.Parse("estimate"), [default, new(79)]));
+        Assert.Equal("95", await UsedAsync(bank));
+        Assert.Empty(await WarningsAsync(bank));
 
-        Assert.Equal(["90", "95"], await WarningsAsync(bank));
+        await bank.SubmitAsync(new CapturePending(TransactionId.Parse("second"), TransactionId.Parse("estimate"), [default, new(1)]));
+        Assert.Equal("95", await UsedAsync(bank));
+        Assert.Equal(["95"], await WarningsAsync(bank));
+    }
+
+    // Each chat reserves 10 and costs 7, so the posted debits stop short of the cap.
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_full_cap_warns_although_estimates_keep_it_from_being_used_up(bool isLeg)
+    {
+        await using var bank = await StartAsync();
+        await bank.SubmitAsync(new ChangeAccount(Agent, null) { DebitLimits = [new(LimitPeriod.Day, new(50)) { WarnAtPercent = 100 }] });
+
+        for (var chat = 0; chat < 9; chat++)
+        {
+            var estimate = (isLeg ? AsLeg($"chat-{chat}", 10) : Pay($"chat-{chat}", null, (Agent, Near, 10))) with { Pending = Pending };
+            if (await bank.SubmitAsync(estimate) is CommandResult.Done)
+            {
+                await bank.SubmitAsync(new PostPending(estimate.Id, isLeg ? [default, new(7)] : [new(7)]));
+            }
+        }
+
+        Assert.Equal(["refused at 42"], await WarningsAsync(bank));
     }
 
     [Fact]
-    public async Task Each_item_of_a_batch_has_its_own_flag_and_previews_and_undone_items_never_warn()
+    public async Task Each_item_of_a_batch_has_its_own_flag_and_only_the_refusal_of_an_undone_batch_warns()
     {
         await using var bank = await StartWarningAsync();
         var counted = Pay("counted", null, (Agent, Near, 90));
         var large = Pay("large", null, (Agent, Near, 500));
 
         var previewed = await bank.Ledger.SubmitBatchAsync([counted], atomic: false, preview: true, default);
+        var refused = await bank.Ledger.SubmitBatchAsync([large], atomic: false, preview: true, default);
+        Assert.Equal(Exceeded, Say(refused[0]));
+        Assert.Empty(await WarningsAsync(bank));
         var undone = await bank.Ledger.SubmitBatchAsync([counted, large], atomic: true, preview: false, default);
 
         Assert.IsType<CommandResult.Previewed>(previewed[0]);
         Assert.Equal(Exceeded, Say(undone[1]));
-        Assert.Empty(await WarningsAsync(bank));
+        Assert.Equal(["refused at 0"], await WarningsAsync(bank));
         await bank.Ledger.SubmitBatchAsync([large with { PastLimits = true }, counted], atomic: true, preview: false, default);
-        Assert.Equal(["90"], await WarningsAsync(bank));
+        Assert.Equal(["refused at 0", "90"], await WarningsAsync(bank));
     }
 
     [Fact]
@@ -244,7 +274,8 @@ public class CrossShardLimitTests
     private static async Task<string[]> WarningsAsync(ShardedBank bank)
     {
         var page = await bank.Ledger.RunAsync(new ReadEvents(new EventFilter("", EventKinds.LimitWarning), [], 100), default);
-        return [.. page.Events.Select(happened => ((LimitWarned)happened.Entry).Limit.Used.ToString())];
+        var limits = page.Events.Select(happened => ((LimitWarned)happened.Entry).Limit);
+        return [.. limits.Select(limit => (limit.HasRefused ? "refused at " : "") + limit.Used)];
     }
 
     private static async Task<ShardedBank> StartLimitedAsync(ShardOptions? options = null)
