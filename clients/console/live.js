@@ -124,11 +124,12 @@ function lineOf(ledger, { type, time, subject, data: { transaction, debitLimit }
 
 /** @type {(ledger: string, time: string, limit: Api.Schemas['AccountDebitLimit']) => HTMLElement} */
 function warningLine(ledger, time, limit) {
-  const { account, asset, per, used } = limit;
+  const { account, asset, per, used, hasRefused } = limit;
+  const tag = h('span.tag.doubt', hasRefused ? 'refused a payment' : 'warning');
   return h('li', { 'data-id': `warning ${account} ${per}` },
     h('span.name', toAccount(ledger, account)),
     h('span.number', amount(used, asset), ' used'),
-    h('span.quiet.small.name', `${limitName(per)} of `, amount(allowanceOf(limit), asset), h('span.tag.doubt', 'warning')),
+    h('span.quiet.small.name', `${limitName(per)} of `, amount(allowanceOf(limit), asset), tag),
     h('span.quiet.small.number', recent(time)));
 }
 

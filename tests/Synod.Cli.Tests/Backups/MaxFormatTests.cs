@@ -9,6 +9,7 @@ namespace Synod.Cli.Tests;
 public sealed class MaxFormatTests : IDisposable
 {
     private const string Grant = "transfer --debit a0 --credit holder --amount 5 --minor-units --id grant --expires-at 2200-01-01";
+    private const string Payment = "transfer --debit a0 --credit a1 --amount 0.05 --id payment";
     private const string OpenHolder = "account open holder --asset USD/2";
 
     private readonly Scratch _scratch = new();
@@ -122,6 +123,56 @@ public sealed class MaxFormatTests : IDisposable
 
         Assert.Contains("'won'", refused.Error, StringComparison.Ordinal);
         Assert.Equal((ExitCode.Ok, 12), (advised.Code, await FormatAsync(server.Url)));
+    }
+
+    [Theory]
+    [InlineData("account change a0 --set-limit day=9.00,warn=50+80")]
+    public async Task A_feature_of_format_13_is_refused_under_the_limit_by_a_server_and_by_a_restore(string feature)
+    {
+        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = 12 }))
+        {
+            await OpenBankAsync(limited.Url, shards: 1, _scratch["trust"]);
+            await RunAsync(limited.Url, OpenHolder);
+
+            var refused = await TryAsync(limited.Url, feature);
+
+            Assert.Equal(ExitCode.Refused, refused.Code);
+            Assert.Matches(@"format\s+13,\s+and\s+--max-format\s+12", refused.Error);
+            await RunAsync(limited.Url, Payment);
+            Assert.Equal(12, await FormatAsync(limited.Url));
+        }
+
+        await using var server = await RunningServer.StartAsync(Options);
+        await RunAsync(server.Url, feature);
+        Assert.Equal(13, await FormatAsync(server.Url));
+        await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
+        var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]}";
+
+        await AssertRefusedAsync(restore + " --max-format 12", "needs store format 13");
+        await RunAsync(server.Url, restore);
+    }
+
+    [Theory]
+    [InlineData(12, 12, false)]
+    [InlineData(null, 13, true)]
+    public async Task A_limit_warns_as_in_2_0_only_while_the_store_must_keep_its_format(int? limit, int format, bool warnsOfRefusal)
+    {
+        await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = 12 }))
+        {
+            await OpenBankAsync(limited.Url, shards: 1, _scratch["trust"]);
+            await RunAsync(limited.Url, "account change a0 --set-limit month=0.10,warn=50");
+        }
+
+        await using var server = await RunningServer.StartAsync(Options with { MaxFormat = limit });
+        await RunAsync(server.Url, Payment);
+        var refused = await TryAsync(server.Url, "transfer --debit a0 --credit a1 --amount 0.11 --id large");
+
+        using var http = new HttpClient();
+        var events = await http.GetStringAsync(new Uri(server.Url + "/v1/ledgers/bank/events?kind=limit-warning"));
+        Assert.Contains("debit-limit-exceeded", refused.Error, StringComparison.Ordinal);
+        Assert.Contains("synod.limit-warning", events, StringComparison.Ordinal);
+        Assert.Equal((format, warnsOfRefusal), (await FormatAsync(server.Url), events.Contains("hasRefused", StringComparison.Ordinal)));
+        await RunAsync(server.Url, "audit " + server.Url);
     }
 
     private static async Task<int> FormatAsync(string url) =>

@@ -29,7 +29,7 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
 
     public void Dispose() => _log.Dispose();
 
-    // Only a rule of format 8 is gated in the state machine so far, so this store declares a format that no open store has.
+    // This rule has format 8, so the store declares a format that no open store has.
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -111,6 +111,21 @@ public sealed class FormatGateTests : IAsyncLifetime, IDisposable
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(Give("grant", "world", Timestamp.Max)));
         Assert.Equal(12, _format.Declared);
         Assert.Empty(_log.Lines);
+    }
+
+    [Fact]
+    public async Task A_command_beyond_the_limit_fails_by_name_and_its_neighbour_passes()
+    {
+        _machine.Options = new() { MaxFormat = 12 };
+        var server = await _machine.StartWithBankAsync();
+        var limit = new DebitLimit(LimitPeriod.Day, new Amount(9)) { WarnAtPercents = [50, 80] };
+        var change = new ChangeAccount(AccountId.Parse("a"), null) { DebitLimits = [limit] };
+
+        var results = await server.SubmitAsync(Bank, [change, Pay("neighbour", "world", "a", 1)], default);
+
+        var failure = Assert.IsType<UpgradeIncompleteException>(Assert.IsType<CommandResult.Failed>(results[0]).Why);
+        Assert.Equal((12, 12), (failure.MaxFormat, _format.Declared));
+        Assert.IsType<CommandResult.Done>(results[1]);
     }
 
     [Fact]

@@ -27,6 +27,7 @@ public sealed class EmptyValueTests
         (".debitLimits", "[]", AsOmitted),
         (".removeLimits", "[]", AsOmitted),
         (".capsIncoming", "null", AsOmitted),
+        (".warnAtPercents", "[]", AsOmitted),
         (".prefix", "\"\"", AsOmitted),
         (".kinds", "[]", AsOmitted),
         ("ImportKeys.changes", "[]", ""),
