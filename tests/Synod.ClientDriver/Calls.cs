@@ -30,6 +30,9 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "transactions.post" when second?["id"] is not null => Flat(await client.CaptureAsync(ledger, Commands.Capture(first, second))),
             "transactions.post" => Flat(await client.PostAsync(ledger, first.As<TransactionId>(), second.Get<Amount[]?>("amounts"))),
             "transactions.void" => Flat(await client.VoidAsync(ledger, first.As<TransactionId>())),
+            "transactions.settle" => Flat(await client.SettleAsync(ledger, new(first.As<TransactionId>(), second.Get<Amount?>("price")))),
+            "transactions.correct" =>
+                await client.CorrectAsync(ledger, new(first.As<TransactionId>(), second.Get<Transfer[]>("transfers")!)),
             "transactions.reverse" => Flat(await client.ReverseAsync(ledger, Commands.Reverse(first, second))),
             "transactions.mark" => await client.ChangeMetadataAsync(ledger, new(first.As<TransactionId>(), Commands.MetadataOf(second))),
             "transactions.get" => await client.ReadTransactionAsync(ledger, first.As<TransactionId>()),

@@ -31,6 +31,11 @@ internal interface IDirectCalls
     Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken);
 
+    Task<Written<TransactionDetails>> SettleAsync(LedgerName ledger, SettlePending settlement, CancellationToken cancellationToken);
+
+    Task<IReadOnlyList<ItemResult>> CorrectAsync(
+        LedgerName ledger, CorrectTransaction correction, bool preview, CancellationToken cancellationToken);
+
     Task<TransactionDetails> ChangeMetadataAsync(LedgerName ledger, ChangeMetadata change, CancellationToken cancellationToken);
 
     Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken);

@@ -99,6 +99,8 @@ public sealed partial class SynodJson : JsonSerializerContext;
 [JsonSerializable(typeof(TransactionRequest[]))]
 [JsonSerializable(typeof(PostRequest))]
 [JsonSerializable(typeof(ReverseRequest))]
+[JsonSerializable(typeof(SettleRequest))]
+[JsonSerializable(typeof(CorrectRequest))]
 [JsonSerializable(typeof(MarkRequest))]
 [JsonSerializable(typeof(GrantExpiryRequest))]
 [JsonSerializable(typeof(GrantPage))]

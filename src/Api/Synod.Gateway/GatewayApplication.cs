@@ -90,6 +90,7 @@ public static class GatewayApplication
         TransactionEndpoints.Map(api);
         JournalEndpoints.Map(api);
         PendingEndpoints.Map(api);
+        BillingEndpoints.Map(api);
         BatchEndpoints.Map(api);
         ChartEndpoints.Map(api);
         MetadataEndpoints.Map(api);

@@ -67,6 +67,18 @@ public interface ILedgerGrain : IGrainWithStringKey
     Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(
         [Immutable] IReadOnlyList<Command> commands, bool atomic, bool preview, CancellationToken cancellationToken);
 
+    /// <summary>Ends a pending transaction at its real price. Repeating the call is harmless.</summary>
+    [Alias("settle")]
+    [Takes(Right.Write)]
+    Task<CommandResult> SettleAsync(SettlePending settlement, CancellationToken cancellationToken);
+
+    /// <summary>Changes what a finished order has charged, by moving only the difference.</summary>
+    /// <param name="preview">True to change nothing: an accepted transaction is <see cref="CommandResult.Previewed"/>.</param>
+    /// <returns>A result for each new transaction, or one refusal or failure. <see cref="StepIds"/> gives their ids.</returns>
+    [Alias("correct")]
+    [Takes(Right.Write)]
+    Task<IReadOnlyList<CommandResult>> CorrectAsync(CorrectTransaction correction, bool preview, CancellationToken cancellationToken);
+
     /// <summary>An account, now or at a past point; null if it does not (or did not yet) exist.</summary>
     /// <exception cref="NotYetException">There is no such block yet, or the time is in the future.</exception>
     [Alias("account")]

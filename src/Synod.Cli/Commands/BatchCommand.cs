@@ -50,7 +50,7 @@ internal static class BatchCommand
         var calendar = results.Any(result => result.GrantChanges is not null) ? await session.ShownCalendarAsync() : LedgerCalendar.OfUtc;
         session.Output.Result(
             report, CliJson.Default.BatchReport, console => console.WriteFields([.. results.SelectMany(one => FieldsOf(one, calendar))]));
-        return results.Max(result => result.IsDone ? ExitCode.Ok : CommandRunner.CodeOf(result.Status));
+        return results.Select(result => result.IsDone ? ExitCode.Ok : CommandRunner.CodeOf(result.Status)).Append(ExitCode.Ok).Max();
     }
 
     private static JsonObject Read(string path)

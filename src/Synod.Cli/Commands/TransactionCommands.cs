@@ -3,7 +3,7 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod transaction</c>: show, author, list, post, void, reverse, mark, metadata.</summary>
+/// <summary><c>synod transaction</c>: show, author, list, post, void, settle, reverse, correct, mark, metadata.</summary>
 internal static class TransactionCommands
 {
     private const int MaxCaptures = 20;
@@ -15,7 +15,9 @@ internal static class TransactionCommands
         TransactionListCommand.Build(options),
         BuildPost(options),
         BuildVoid(options),
+        BillingCommands.BuildSettle(options),
         BuildReverse(options),
+        BillingCommands.BuildCorrect(options),
         MarkCommands.BuildMark(options),
         MarkCommands.BuildHistory(options),
     };
@@ -206,7 +208,8 @@ internal static class TransactionCommands
         }
     }
 
-    private static async Task<IReadOnlyList<Transfer>> TransfersOfAsync(CommandSession session, TransactionId id) =>
+    /// <summary>The transfers with which a transaction was made.</summary>
+    public static async Task<IReadOnlyList<Transfer>> TransfersOfAsync(CommandSession session, TransactionId id) =>
         (await session.Client.ReadTransactionAsync(session.Ledger, id, local: false, session.Cancel)).Transfers;
 
     private static Command BuildVoid(CommonOptions options)

@@ -38,6 +38,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         var calls = new EveryCall(ledger, await owner.ReadKeysAsync(ledger));
         await owner.OpenAccountsAsync(ledger, [new(World, Euro) { Overdraft = Overdraft.Unlimited }, new(calls.Ada, Euro)]);
         await owner.SubmitManyAsync(ledger, [calls.Pay("paid"), Hold("PostAsync"), Hold("VoidAsync"), Hold("CaptureAsync")]);
+        await owner.SubmitManyAsync(ledger, [Hold("SettleAsync"), calls.Pay("CorrectAsync")]);
         await owner.SubmitAsync(ledger, calls.Pay("granted") with { Expiries = [new(0, Expiry)] });
 
         // The embedded client takes no batch as JSON. So that batch repeats a void, and gets the same result whichever client is first.
@@ -140,6 +141,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         new AccountQuery { Prefix = "wallets:" }, new EventQuery { Prefix = "wallets:" }, new BalanceQuery { Match = "wallets:*" },
         new PostPending(Id(method), null), new CapturePending(Id("part"), Id(method), null), new ReverseTransaction(Id("back"), Id("paid")),
         new ChangeMetadata(Id("paid"), Metadata.TryCreate([new("seen", "yes")], out var pairs, out _) ? pairs : Metadata.None),
+        new SettlePending(Id(method), new Amount(3)), new CorrectTransaction(Id(method), [new(World, Ada, new Amount(3))]),
         new MetadataOwner(Ada), new NewWebhook("new", Url), StatementOrder.OldestFirst,
         new[] { new ChartRule("*"), new ChartRule("wallets:*") }, new NewKey("new", ["read"]),
         new ChangeGrant(Id("granted"), new Timestamp(Expiry.Microseconds + 1)),

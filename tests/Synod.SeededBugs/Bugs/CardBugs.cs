@@ -1,6 +1,6 @@
 namespace Synod.SeededBugs;
 
-/// <summary>Synod.Ledger: replacements of reservations.</summary>
+/// <summary>Synod.Ledger: replacements and settlements of reservations.</summary>
 internal static class CardBugs
 {
     private const string Decider = "Synod.Ledger.CommandDecider";
@@ -15,10 +15,13 @@ internal static class CardBugs
             new(Decider, "PendingVoided { ReplacedBy: null }", "PendingVoided")),
         Of(
             "captured-amount-reserved-again", "A raise overlooks a capture, and the order costs that amount twice.",
-            new(Decider, "submit.IfRemaining is { } read &&", "submit.IfRemaining is { Count: 0 } read &&")),
+            new(Decider, "RefusalOfRemaining(reservation, submit.IfRemaining)", "RefusalOfRemaining(reservation, null)")),
         Of(
             "final-bill-overlooks-a-capture", "A bill without ifRemaining charges a capture a second time.",
             new(Decider, "submit.IfRemaining is null && reservation.LastCapture is not null", "reservation.LastCapture == 0")),
+        Of(
+            "settlement-overlooks-a-capture", "A capture between a settlement's read and its post is charged on top of the price.",
+            new(Decider, "RefusalOfRemaining(reservation, post.IfRemaining)", "RefusalOfRemaining(reservation, null)")),
         Of(
             "repeated-void-lets-a-second-bill-pass", "Two workers void one reservation, and each bills it in its atomic batch.",
             new("Synod.Engine.AtomicBatchRule", "repeated.Index < firstIndex", "repeated.Index > firstIndex")),

@@ -38,6 +38,11 @@ internal sealed partial class Client
         await RaceSwapsAsync(_random.Pick(accounts));
         await RaceForLimitAsync(accounts);
         await FreezeScheduledAsync(accounts);
+        for (var round = 0; round < rounds; round++)
+        {
+            await RacePricesAsync(payer, _random.Pick(accounts)[1]);
+        }
+
         IsDone = true;
 
         SubmitTransaction NewReservation() =>

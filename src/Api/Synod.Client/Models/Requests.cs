@@ -135,6 +135,17 @@ internal sealed record ReverseRequest(
         reversal.PastLimits);
 }
 
+internal sealed record SettleRequest(Amount? Price, IReadOnlyList<Amount>? Amounts, bool WorkIsDone, Timestamp? EffectiveAt);
+
+internal sealed record CorrectRequest(
+    IReadOnlyList<Transfer> Transfers, int? Revision, Metadata? Metadata, Timestamp? EffectiveAt, bool PastOverdraft, bool PastFreeze,
+    bool PastLimits, bool Preview)
+{
+    public static CorrectRequest From(CorrectTransaction correction, bool preview) => new(
+        correction.Transfers, correction.Revision, AccountRequest.NoneAsNull(correction.Metadata), correction.EffectiveAt,
+        correction.PastOverdraft, correction.PastFreeze, correction.PastLimits, preview);
+}
+
 internal sealed record BatchRequest(bool Atomic, bool Preview, IReadOnlyList<ItemRequest> Items);
 
 internal sealed record ItemRequest(

@@ -21,7 +21,7 @@ internal static class ObjectInput
     private static readonly FieldType<Reference> OwnReference =
         FieldTypes.Parsed<Reference>(Reference.TryParse, FieldRules.Reference) with { Range = (null, Reference.MaxBytes) };
 
-    private static readonly FieldType<Amount?> OneAmount =
+    public static readonly FieldType<Amount?> OneAmount =
         new(JsonKind.String, FieldRules.Amount, (ref json, ref fields, field, _) => fields.Amount(ref json, field))
         {
             Pattern = Patterns.Amount,

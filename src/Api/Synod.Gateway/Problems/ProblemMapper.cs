@@ -96,6 +96,8 @@ internal static class ProblemMapper
     {
         null => "not-found",
         LedgerCreation creation => WordOf(creation.Result),
+        OrderStep step => WordOf(step.Result),
+        IReadOnlyList<OrderStep> steps => steps is [var first, ..] ? WordOf(first) : "repeated",
         CommandResult.Done { IsRepeat: true } => "repeated",
         CommandResult.Done => "created",
         CommandResult.Previewed => "previewed",

@@ -27,6 +27,18 @@ internal abstract class LedgerCall
     public Task<IReadOnlyList<CommandResult>> SubmitBatchAsync(LedgerName ledger, IReadOnlyList<Command> items, BatchOptions batch) =>
         RunAsync(new SubmitCommands(SubmitCommands.BatchKind, ledger, items, batch) { AdvisesOnRefunds = true });
 
+    /// <summary>Returns the result of each transaction of a correction.</summary>
+    public async Task<IReadOnlyList<OrderStep>> CorrectAsync(LedgerName ledger, CorrectTransaction correction, bool isPreview)
+    {
+        var steps = await RunAsync(new CorrectOrder(ledger, correction, isPreview));
+        if (steps is [{ Result: CommandResult.Refused or CommandResult.Failed } only])
+        {
+            _ = ProblemMapper.Done(only.Result);
+        }
+
+        return steps;
+    }
+
     // A repeat's place is that of the transaction, and not that of an earlier change.
     public async Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, string? ambiguity = null)
     {

@@ -71,6 +71,13 @@ public sealed record PostPending(TransactionId Id, IReadOnlyList<Amount>? Amount
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Amount? Total { get; init; }
+
+    /// <summary>
+    /// The amounts that must remain of the pending transaction; null for any. A settlement sets this, so that it misses no capture;
+    /// clients do not.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueList<Amount>? IfRemaining { get; init; }
 }
 
 /// <summary>
@@ -93,7 +100,12 @@ public sealed record CapturePending(TransactionId Id, TransactionId Reservation,
 
 /// <summary>Releases a pending transaction.</summary>
 /// <param name="Id">The pending transaction.</param>
-public sealed record VoidPending(TransactionId Id) : Command;
+public sealed record VoidPending(TransactionId Id) : Command
+{
+    /// <inheritdoc cref="PostPending.IfRemaining"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueList<Amount>? IfRemaining { get; init; }
+}
 
 /// <summary>Undoes a posted transaction, or a part of it, by a new one with debits and credits exchanged. Nothing is ever edited.</summary>
 /// <param name="Id">The new transaction's name.</param>

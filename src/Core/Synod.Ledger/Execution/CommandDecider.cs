@@ -76,9 +76,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.Captured(reservation));
         }
 
-        if (submit.IfRemaining is { } read && !read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount)))
+        if (RefusalOfRemaining(reservation, submit.IfRemaining) is { } changed)
         {
-            return Decision.Refused(Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]));
+            return Decision.Refused(changed);
         }
 
         // Formulas and totals read the balances after the release.
@@ -94,6 +94,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             overlay.EndTrial();
         }
     }
+
+    private Refusal? RefusalOfRemaining(Reservation reservation, IReadOnlyList<Amount>? read) =>
+        read is null || read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount))
+            ? null
+            : Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]);
 
     private Decision DecideNew(SubmitTransaction submit, Agreement? agreement, ValueList<Amount>? estimates)
     {
@@ -128,7 +133,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return NotOpen(post.Id);
         }
 
-        if (RefusalOfPart(reservation, post.Amounts, post.Total) is { } refusal)
+        if ((RefusalOfRemaining(reservation, post.IfRemaining) ?? RefusalOfPart(reservation, post.Amounts, post.Total)) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
@@ -202,7 +207,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
     {
         if (overlay.Pendings.TryGetOpen(@void.Id, out var reservation))
         {
-            return Decision.Try(VoidOf(reservation));
+            return RefusalOfRemaining(reservation, @void.IfRemaining) is { } changed
+                ? Decision.Refused(changed)
+                : Decision.Try(VoidOf(reservation));
         }
 
         return Ended(@void.Id, out _) is { Entry: PendingVoided { ReplacedBy: null } } ended

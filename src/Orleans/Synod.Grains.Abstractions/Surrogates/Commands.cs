@@ -31,11 +31,13 @@ internal record struct TransactionBatchSurrogate(byte[] Bytes);
 /// <param name="Amounts">Null for all of it.</param>
 /// <param name="EffectiveAt">Null for the time of its block.</param>
 /// <param name="Total">Null for amounts, or all of it.</param>
-[GenerateSerializer, Immutable, Alias("synod.PostPending")]
-internal record struct PostPendingSurrogate(TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total);
+/// <param name="IfRemaining">Null unless a settlement sends it.</param>
+[GenerateSerializer, Immutable, Alias("synod.PostPending"), OmitDefaultMemberValues]
+internal record struct PostPendingSurrogate(
+    TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total, Amount[]? IfRemaining);
 
-[GenerateSerializer, Immutable, Alias("synod.VoidPending")]
-internal record struct VoidPendingSurrogate(TransactionId Id);
+[GenerateSerializer, Immutable, Alias("synod.VoidPending"), OmitDefaultMemberValues]
+internal record struct VoidPendingSurrogate(TransactionId Id, Amount[]? IfRemaining);
 
 // With PastLimits, the amounts are read from AmountsPastLimits: grain state of 1.10 has them only there.
 [GenerateSerializer, Immutable, Alias("synod.ReverseTransaction")]

@@ -98,6 +98,31 @@ internal static class TransactionFeatures
             Grain = t => t.Grain.SubmitAsync([new VoidPending(t.NewId)], default),
             Cli = t => $"transaction void {t.New}",
         },
+        new("transaction: settle below the estimate", "SettleTransaction")
+        {
+            Before = ReserveAsync,
+            Http = t => t.Post($"transactions/{t.New}/settle", new { price = "1" }),
+            Client = t => t.Client.SettleAsync(t.Ledger, new SettlePending(t.NewId, new Amount(1))),
+            Grain = t => t.Grain.SettleAsync(new SettlePending(t.NewId, new Amount(1)), default),
+            Cli = t => $"transaction settle {t.New} --price 0.01",
+        },
+        new("transaction: settle above the estimate", "SettleTransaction")
+        {
+            Before = t => t.SubmitAsync(PaySaver(t, 1) with { Pending = new PendingTerms(null) }),
+            Http = t => t.Post($"transactions/{t.New}/settle", new { price = "2" }),
+            Client = t => t.Client.SettleAsync(t.Ledger, new SettlePending(t.NewId, new Amount(2))),
+            Grain = t => t.Grain.SettleAsync(new SettlePending(t.NewId, new Amount(2)), default),
+        },
+        new("transaction: correct", "CorrectTransaction")
+        {
+            Before = t => t.SubmitAsync(PaySaver(t, 2)),
+            Http = t => t.Post(
+                $"transactions/{t.New}/correct",
+                new { transfers = new[] { new { debit = $"{Cash}", credit = $"{Saver}", amount = "1" } } }),
+            Client = t => t.Client.CorrectAsync(t.Ledger, new CorrectTransaction(t.NewId, PaySaver(t, 1).Transfers)),
+            Grain = t => t.Grain.CorrectAsync(new CorrectTransaction(t.NewId, PaySaver(t, 1).Transfers), preview: false, default),
+            Cli = t => $"transaction correct {t.New} --amounts 0.01",
+        },
         new("transaction: reverse", "ReverseTransaction")
         {
             Http = t => t.Post($"transactions/{t.Payment}/reverse", new { id = t.New }),
@@ -166,6 +191,8 @@ internal static class TransactionFeatures
     };
 
     private static Task ReserveAsync(Turn t) => t.SubmitAsync(t.Books.Reserve(t.New, Seller));
+
+    private static SubmitTransaction PaySaver(Turn t, ulong amount) => new(t.NewId, new Transfer(Cash, Saver, new Amount(amount)));
 
     private static CapturePending Capture(Turn t) => new(TransactionId.Parse($"{t.New}-part"), t.NewId, [new Amount(1)]);
 

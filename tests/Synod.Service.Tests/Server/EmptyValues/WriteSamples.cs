@@ -29,7 +29,9 @@ internal static class WriteSamples
     public const string Limit = "{'per': 'month', 'amount': '9000', 'startDay': 2, 'warnAtPercent': 80, 'capsIncoming': true}";
 
     private const string Pay = "'transfers': [{'debit': 'ada', 'credit': 'sales', 'amount': '50'}]";
-    private const string Notes = "'reference': 'R', 'metadata': {'k': 'v'}, 'pastOverdraft': true, 'pastFreeze': true, 'pastLimits': true";
+    private const string TopUp = "'transfers': [{'debit': 'bank', 'credit': 'ada', 'amount': '10050'}]";
+    private const string Flags = "'metadata': {'k': 'v'}, 'pastOverdraft': true, 'pastFreeze': true, 'pastLimits': true";
+    private const string Notes = $"'reference': 'R', {Flags}";
     private const string Author = "aaaaaaaaaaaaaaaaaaaaaaaa#";
 
     private static readonly (string Kind, WriteSample Sample)[] Items =
@@ -54,6 +56,10 @@ internal static class WriteSamples
         .. Items.Select(item => InBatch(item.Kind, item.Sample)),
         new("SubmitBatch", "{'items': [{'void': {'transaction': 'order'}}], 'atomic': true}"),
         new("SubmitBatch", $"{{'items': [{{'submit': {{'id': 't', {Pay}}}}}], 'preview': true}}"),
+        new("SettleTransaction", "{'price': '700', 'workIsDone': true, 'effectiveAt': '2025'}", "order"),
+        new("SettleTransaction", "{'amounts': ['50']}", "order"),
+        new("CorrectTransaction", $"{{{TopUp}, 'revision': 0, 'effectiveAt': '2025', {Flags}}}", "top-up"),
+        new("CorrectTransaction", $"{{{TopUp}, 'preview': true}}", "top-up"),
         new("CreateLedger", "{'shards': 2, 'together': 1, 'timeZone': 'Europe/Prague'}"),
         new("CreateLedger", "{'members': 'list', 'as': 'ada', 'trust': 'keys'}") { NeedsMembers = true },
         new("ChangeMembers", "{'members': 'list', 'afterStop': true}") { NeedsMembers = true },

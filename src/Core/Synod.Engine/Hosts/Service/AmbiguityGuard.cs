@@ -14,6 +14,7 @@ internal static class AmbiguityGuard
     /// <summary>True if any of the commands may be ambiguous, so that they must be submitted through <see cref="SubmitAsync"/>.</summary>
     public static bool Concerns(IReadOnlyList<Command> commands) =>
         commands is IAmbiguousCommands
+        || HasReservedId(commands)
         || (commands is not TransactionBatch { ArePostings: true } && Ambiguity.CandidatesIn(commands).Any());
 
     /// <summary>Refuses the ambiguous commands, and submits the others. An atomic batch is refused as a whole.</summary>
@@ -55,6 +56,23 @@ internal static class AmbiguityGuard
             [.. Enumerable.Repeat(new CommandResult.Refused(why with { Item = item }), commands.Count)];
     }
 
+    private static bool HasReservedId(IReadOnlyList<Command> commands)
+    {
+        for (var item = 0; item < commands.Count; item++)
+        {
+            if (HasReservedId(commands, item))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool HasReservedId(IReadOnlyList<Command> commands, int item) =>
+        (commands is TransactionBatch columns ? columns.IdOf(item) : TransactionRouter.NewId(commands[item])) is { } id
+        && StepIds.IsReserved(id);
+
     private static async ValueTask<List<(int Item, Refusal Why)>> FindRefusalsAsync(
         LedgerShards ledger, IReadOnlyList<Command> commands, CancellationToken cancellationToken)
     {
@@ -88,6 +106,13 @@ internal static class AmbiguityGuard
             {
                 found[item] = refusal;
             }
+        }
+
+        foreach (var item in Enumerable.Range(0, commands.Count).Where(item => HasReservedId(commands, item)))
+        {
+            found[item] = Ambiguity.Refuse(
+                "An id that begins with 'synod:settlement:' or 'synod:correction:' would make this a step of another order. "
+                + "Choose another id, or settle or correct that order.");
         }
 
         foreach (var (item, detail) in (commands as IAmbiguousCommands)?.Ambiguities ?? ReadOnlyDictionary<int, string>.Empty)

@@ -16,6 +16,9 @@ internal sealed class AuditedTransaction(TransactionId id)
     private ulong _lastChange;
     private ulong? _lastPart;
 
+    // True if it is a reservation that has expired, or that its own settlement has replaced.
+    private bool _maySettle;
+
     /// <summary>The entry that gave the id to a transaction; null if none did.</summary>
     public EntryReference? Creation { get; private set; }
 
@@ -47,6 +50,7 @@ internal sealed class AuditedTransaction(TransactionId id)
     public string? Add(EntryRole role, AuditedEntry entry) => entry.Entry switch
     {
         TransactionEntry reversal when role == EntryRole.Reversal => Reverse(reversal, entry.At.Position) ?? UndoDraws(reversal),
+        TransactionEntry when role == EntryRole.Settlement => Settle(),
         ResolutionEntry end when role == EntryRole.EndOfRefund => EndRefund(end),
         MetadataChanged changed => Change(changed, entry.At.Position),
         GrantExpiryChanged changed => _draws?.Gave(changed.Grants) == true ? null : $"It changes a grant that '{id}' did not give.",
@@ -90,6 +94,10 @@ internal sealed class AuditedTransaction(TransactionId id)
         ? null
         : $"Its grant changes do not undo those of '{id}'.";
 
+    // The settlement's id is given only once, so it cannot charge twice. A reservation of another shard is not known here.
+    private string? Settle() =>
+        Creation is null || _maySettle ? null : $"It settles '{id}', which has not expired, and which it does not replace.";
+
     private string? EndRefund(ResolutionEntry end)
     {
         _refunds?.End(end);
@@ -124,6 +132,8 @@ internal sealed class AuditedTransaction(TransactionId id)
 
     private string? Resolve(ResolutionEntry resolution, AuditedEntry entry)
     {
+        _maySettle = resolution is PendingExpired
+            || (resolution is PendingVoided { ReplacedBy: { } successor } && StepIds.SettledBy(successor) == id);
         if (resolution is PendingPosted posted)
         {
             _undoneBy = HashOf(posted.Transfers, exchanged: true);
@@ -204,6 +214,9 @@ internal readonly record struct AuditedEntry(EntryReference At, Entry Entry)
 
     /// <summary>The reservation of which the entry posts a part as a transaction of its own; null if it does not.</summary>
     public TransactionId? Captured => (Entry as TransactionPosted)?.Additions?.Capture?.Reservation;
+
+    /// <summary>The reservation that the entry's new transaction settles; null if it settles none.</summary>
+    public TransactionId? Settled => Entry is TransactionEntry creation ? StepIds.SettledBy(creation.Id) : null;
 
     /// <summary>Reads an entry that was audited before.</summary>
     public static AuditedEntry Decode(ulong position, ReadOnlyMemory<byte> bytes) =>

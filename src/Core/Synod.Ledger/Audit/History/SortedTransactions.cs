@@ -79,6 +79,11 @@ internal sealed class SortedTransactions(Func<Stream> scratch) : ITransactionHis
             File(refunded, EntryRole.EndOfRefund, entry, (byte[])[(byte)refunded.AsSpan().Length, .. refunded.AsSpan(), .. bytes.Span]);
         }
 
+        if (entry.Settled is { } settled)
+        {
+            File(settled, EntryRole.Settlement, entry, bytes);
+        }
+
         if (entry.Captured is { } reservation)
         {
             File(reservation, EntryRole.Part, entry, bytes);
@@ -172,6 +177,7 @@ internal readonly record struct FiledEntry(TransactionId Transaction, int Shard,
         {
             EntryRole.Reversal => entry.Reversed,
             EntryRole.Part => entry.Captured,
+            EntryRole.Settlement => entry.Settled,
             _ => entry.Subject,
         };
         return new FiledEntry(transaction!.Value, item.Shard, item.Record.Role, entry);
@@ -195,4 +201,7 @@ internal enum EntryRole : byte
 
     /// <summary>It is about another transaction, a reserved refund of this one, and ends that reservation.</summary>
     EndOfRefund,
+
+    /// <summary>It creates another transaction, which settles this reservation.</summary>
+    Settlement,
 }

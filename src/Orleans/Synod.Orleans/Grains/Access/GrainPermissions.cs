@@ -44,13 +44,21 @@ internal static class GrainPermissions
     private static IEnumerable<Right> RightsFor(IIncomingGrainCallContext call)
     {
         var right = Rights.GetOrAdd(call.InterfaceMethod, method => method.GetCustomAttribute<TakesAttribute>()?.Right ?? Right.Administer);
-        var commands = call.Request.GetArgumentCount() > 0 ? call.Request.GetArgument(0) as IReadOnlyList<Command> : null;
+        var argument = call.Request.GetArgumentCount() > 0 ? call.Request.GetArgument(0) : null;
+        var commands = argument as IReadOnlyList<Command>;
         var isManagement = right == Right.Write && commands is not (null or TransactionBatch) && commands.All(Permission.IsManagement);
         yield return isManagement ? Right.Manage : right;
-        if (commands is not (null or TransactionBatch { ArePostings: true })
-            && commands.Any(command => command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true }))
+        if (PassesOverdrafts(argument))
         {
             yield return Right.PastOverdraft;
         }
     }
+
+    private static bool PassesOverdrafts(object? argument) => argument switch
+    {
+        TransactionBatch { ArePostings: true } => false,
+        IReadOnlyList<Command> commands =>
+            commands.Any(command => command is SubmitTransaction { PastOverdraft: true } or ReverseTransaction { PastOverdraft: true }),
+        _ => argument is SettlePending { WorkIsDone: true } or CorrectTransaction { PastOverdraft: true },
+    };
 }

@@ -47,6 +47,13 @@ internal abstract class LedgerGrain : RouterGrain, ILedgerGrain
         return (await Runner.RunAsync(batch, cancellationToken)).ToArray();
     }
 
+    public async Task<CommandResult> SettleAsync(SettlePending settlement, CancellationToken cancellationToken) =>
+        (await WriteAsync(new SettleOrder(Name, settlement), cancellationToken)).Result;
+
+    public async Task<IReadOnlyList<CommandResult>> CorrectAsync(
+        CorrectTransaction correction, bool preview, CancellationToken cancellationToken) =>
+        (await WriteAsync(new CorrectOrder(Name, correction, preview), cancellationToken)).Select(step => step.Result).ToArray();
+
     public Task<AccountView?> FindAccountAsync(
         AccountId id, AsOf? asOf, ReadConsistency consistency, CancellationToken cancellationToken) =>
         _service.RunAsync(Name, new FindAccount(id, asOf, consistency), cancellationToken).AsTask();

@@ -1,0 +1,172 @@
+using Synod.Engine.Ports;
+using Synod.Engine.Shards;
+
+namespace Synod.Engine.Ledgers;
+
+/// <summary>
+/// Settles and corrects orders (docs/internals/billing.md). It reads an order, plans ordinary commands, and submits them. If the order has
+/// changed meanwhile, the shard refuses them, and it begins again. It stores nothing itself, so its process may crash at any time.
+/// </summary>
+internal sealed class OrderBilling(LedgerShards ledger)
+{
+    // An attempt is repeated only if another request for the same order has succeeded.
+    private const int MaxAttempts = 16;
+
+    /// <summary>Returns the result, with the transaction that has ended the order.</summary>
+    public async ValueTask<OrderStep> SettleAsync(SettlePending settlement, CancellationToken cancellationToken)
+    {
+        var mayBeSettled = false;
+        try
+        {
+            for (var attempt = 0; attempt < MaxAttempts; attempt++)
+            {
+                var (order, plan) = await PlanAsync(settlement.Id, read => SettlementRules.Plan(settlement, read), cancellationToken);
+                if (plan.Refusal is { } refusal)
+                {
+                    return Refused(settlement.Id, refusal);
+                }
+
+                if (plan.Commands is not [var command])
+                {
+                    return Repeated(order!.Newest);
+                }
+
+                // A repeated post may be another request's, after further captures. The next attempt compares the whole price.
+                var result = (await ledger.SubmitAsync([command], cancellationToken))[0];
+                mayBeSettled |= result is CommandResult.Done;
+                if (result is not CommandResult.Done { IsRepeat: true } && !IsOutdated(result))
+                {
+                    return new OrderStep(TransactionRouter.NewId(command) ?? order!.Newest.Creation.Id, result);
+                }
+            }
+        }
+        catch (Exception e) when (mayBeSettled && e is UnavailableException or StoreException or NoQuorumException)
+        {
+            var unknown = new OutcomeUnknownException($"The price of '{settlement.Id}' cannot be read now. Repeat the request.", e);
+            return new OrderStep(settlement.Id, new CommandResult.Failed(unknown));
+        }
+
+        return TooBusy(settlement.Id);
+    }
+
+    /// <summary>
+    /// Returns a result for each new transaction, or one refusal or failure. If the order has those amounts already, it returns the
+    /// corrections after <see cref="CorrectTransaction.Revision"/> as repeats.
+    /// </summary>
+    public async ValueTask<IReadOnlyList<OrderStep>> CorrectAsync(
+        CorrectTransaction correction, bool preview, CancellationToken cancellationToken)
+    {
+        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        {
+            var (order, plan) = await PlanAsync(correction.Id, read => CorrectionRules.Plan(correction, read), cancellationToken);
+            if (plan.Refusal is { } refusal)
+            {
+                return [Refused(correction.Id, refusal)];
+            }
+
+            if (plan.Commands is [])
+            {
+                return [.. order!.Corrections.Skip(correction.Revision ?? int.MaxValue).Select(Repeated)];
+            }
+
+            var steps = await SubmitTogetherAsync(plan.Commands, preview, cancellationToken);
+            if (plan.Commands is [_, .., SubmitTransaction charge]
+                && steps is [{ Result: CommandResult.Refused { Why.Code: RefusalCode.InsufficientFunds } }])
+            {
+                // A payee who has spent the money can pay the refunds out of the new charge.
+                steps = await SubmitTogetherAsync([charge, .. plan.Commands[..^1]], preview, cancellationToken);
+            }
+
+            if (!IsOutdated(steps[0].Result))
+            {
+                return steps;
+            }
+        }
+
+        return [TooBusy(correction.Id)];
+    }
+
+    private async ValueTask<OrderStep[]> SubmitTogetherAsync(Command[] commands, bool preview, CancellationToken cancellationToken)
+    {
+        // A single command is not sent as an atomic batch, so that it may cross shards.
+        var results = await ledger.SubmitBatchAsync(commands, atomic: commands.Length > 1, preview, cancellationToken);
+        OrderStep[] steps = [.. commands.Zip(results, (command, result) => new OrderStep(TransactionRouter.NewId(command)!.Value, result))];
+        return steps[0].Result switch
+        {
+            CommandResult.Refused { Why.Code: RefusalCode.BatchApart } => [Refused(steps[0].Id, OrderRefusals.Apart)],
+            CommandResult.Refused refused => [Refused(steps[0].Id, refused.Why with { Item = null })],
+            CommandResult.Failed => [steps[0]],
+            _ => steps,
+        };
+    }
+
+    /// <summary>Reads the order of a transaction, and plans for it. The order is null only if the plan is a refusal.</summary>
+    private async ValueTask<(OrderHistory? Order, OrderPlan Plan)> PlanAsync(
+        TransactionId member, Func<OrderHistory, OrderPlan> plan, CancellationToken cancellationToken)
+    {
+        if (ledger.Info.Members is not null)
+        {
+            return (null, OrderPlan.Refused(OrderRefusals.InConsortium));
+        }
+
+        // All later reads are local, and no older than this.
+        await ledger.ConfirmAsync(cancellationToken);
+        var id = StepIds.SettledBy(member) ?? StepIds.CorrectedBy(member) ?? member;
+        var shard = await ledger.FindShardAsync(id, cancellationToken);
+        var steps = shard is null ? null : await shard.RunAsync(new FindOrderSteps(id), cancellationToken);
+        if (steps is not { Transactions.Count: > 0 })
+        {
+            return (null, OrderPlan.Refused(steps?.Next is null ? OrderRefusals.NotFound(member) : OrderRefusals.TooManySteps(member)));
+        }
+
+        var order = await WithLaterStepsAsync(new OrderHistory(steps.Transactions, []), cancellationToken);
+        return (order, plan(order));
+    }
+
+    /// <summary>Adds the settlement after a timeout, and the corrections. Those are found by their ids, and may be on any shard.</summary>
+    private async ValueTask<OrderHistory> WithLaterStepsAsync(OrderHistory order, CancellationToken cancellationToken)
+    {
+        var (first, newest) = (order.First.Creation.Id, order.Newest.Creation.Id);
+        if (order.Newest.Status == TransactionStatus.Expired && CanBeLinked(newest)
+            && await FindAsync(StepIds.ForSettlement(newest)) is { } late)
+        {
+            order = order with { Steps = [.. order.Steps, late] };
+        }
+
+        var corrections = new List<TransactionView>();
+        var mayBeCorrected = order.Newest.Status != TransactionStatus.Pending && CanBeLinked(first);
+        while (mayBeCorrected && corrections.Count < CorrectTransaction.MaxPerOrder
+            && await FindAsync(StepIds.ForCorrection(first, corrections.Count + 1)) is { } next)
+        {
+            corrections.Add(next);
+        }
+
+        return order with { Corrections = corrections };
+
+        static bool CanBeLinked(TransactionId id) => id.AsSpan().Length <= StepIds.MaxLength;
+
+        ValueTask<TransactionView?> FindAsync(TransactionId id) =>
+            ledger.RunAsync(new FindTransaction(id, ReadConsistency.Local), cancellationToken);
+    }
+
+    /// <summary>True for the refusals by which a shard says that the order is no longer as it was read.</summary>
+    private static bool IsOutdated(CommandResult result) => result is CommandResult.Refused
+    {
+        Why.Code: RefusalCode.RemainingChanged or RefusalCode.AlreadyPosted or RefusalCode.AlreadyVoided or RefusalCode.AlreadyExpired
+            or RefusalCode.AlreadyReplaced or RefusalCode.AlreadyReversed or RefusalCode.AmountExceedsOriginal
+            or RefusalCode.TransactionConflict,
+    };
+
+    private static OrderStep Refused(TransactionId id, Refusal why) => new(id, new CommandResult.Refused(why));
+
+    private static OrderStep Repeated(TransactionView step) =>
+        new(step.Creation.Id, new CommandResult.Done(step.ResolvedIn ?? step.CreatedIn, IsRepeat: true));
+
+    private static OrderStep TooBusy(TransactionId id) => new(id, new CommandResult.Failed(
+        new UnavailableException(UnavailableReason.Overloaded, $"Other requests keep changing the order of '{id}'. Try again.")));
+}
+
+/// <summary>The result of a settlement or a correction for one transaction.</summary>
+/// <param name="Id">The transaction, if the result is a success.</param>
+/// <param name="Result">Its result.</param>
+public sealed record OrderStep(TransactionId Id, CommandResult Result);

@@ -1,0 +1,150 @@
+using Synod.Ledger;
+using static Synod.Engine.Tests.Orders;
+using static Synod.Engine.Tests.ShardedBank;
+
+namespace Synod.Engine.Tests;
+
+/// <summary>A wallet with 100 has paid for an order, whose price is then corrected.</summary>
+public class CorrectionTests
+{
+    private static readonly TimeSpan Day = TimeSpan.FromDays(1);
+    private static readonly AccountId Seller = On(0, 2);
+    private static readonly AccountId Other = On(0, 3);
+
+    [Theory]
+    [InlineData(0, 45, "85/0", "30")]
+    [InlineData(1, 45, "85/0", "30")]
+    [InlineData(0, 52, "78/0", "28")]
+    [InlineData(1, 52, "78/0", "28")]
+    public async Task A_later_grant_pays_only_for_a_rise(int sellersShard, ulong price, string wallet, string granted)
+    {
+        await using var bank = await StartFundedAsync();
+        var seller = On(sellersShard, 2);
+        await bank.DoAsync(Pay("job", null, (Wallet, seller, 50)));
+        await bank.GrantAsync("credit", Wallet, 30, Day);
+
+        Assert.Equal(("new", ""), (await bank.CorrectAsync((Wallet, seller, price)), await bank.CorrectAsync((Wallet, seller, price))));
+        Assert.Equal((wallet, granted), (await bank.StateAsync(Wallet), await bank.GrantsAsync(Wallet)));
+    }
+
+    [Fact]
+    public async Task What_a_grant_has_paid_returns_to_it_last()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.GrantAsync("credit", Wallet, 30, Day);
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+
+        await bank.CorrectAsync((Wallet, Seller, 25));
+
+        Assert.Equal(("105/0", "5"), (await bank.StateAsync(Wallet), await bank.GrantsAsync(Wallet)));
+    }
+
+    [Theory]
+    [InlineData(75, "new")]
+    [InlineData(20, "new new")]
+    [InlineData(90, "new")]
+    public async Task The_price_is_that_of_all_captures(ulong price, string results)
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", Open, (Wallet, Seller, 100)));
+        await bank.CaptureAsync("part", 30);
+        Assert.Equal("NotPosted", await bank.CorrectAsync((Wallet, Seller, price)));
+        await bank.DoAsync(new PostPending(Job, [new Amount(50)]));
+
+        Assert.Equal(results, await bank.CorrectAsync(CorrectionTo((Wallet, Seller, price)) with { Id = TransactionId.Parse("part") }));
+        Assert.Equal($"{price}", await bank.BalanceAsync(Seller));
+        Assert.Equal("repeat", await bank.SettleAsync(80));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Another_payee_is_paid_by_the_first_and_not_by_the_payer(int payeesShard)
+    {
+        await using var bank = await StartFundedAsync();
+        var payee = On(payeesShard, 3);
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        await bank.GrantAsync("credit", Wallet, 30, Day);
+
+        Assert.Equal("new", await bank.CorrectAsync((Wallet, Seller, 10), (Wallet, payee, 40)));
+        Assert.Equal(["80", "10", "40"], await bank.BalancesAsync(Wallet, Seller, payee));
+        Assert.Equal("", await bank.CorrectAsync((Wallet, Seller, 10), (Wallet, payee, 40)));
+
+        Assert.Equal("new", await bank.CorrectAsync((Wallet, Seller, 50)));
+        Assert.Equal(["80", "50", "0"], await bank.BalancesAsync(Wallet, Seller, payee));
+        Assert.Equal("30", await bank.GrantsAsync(Wallet));
+    }
+
+    [Theory]
+    [InlineData(0, "new new", "100")]
+    [InlineData(1, "BatchApart", "50")]
+    public async Task A_refund_and_a_charge_happen_together_or_not_at_all(int sellersShard, string results, string wallet)
+    {
+        await using var bank = await StartFundedAsync();
+        var seller = On(sellersShard, 2);
+        await bank.DoAsync(Pay("job", null, (Wallet, seller, 50)));
+        await bank.DoAsync(Pay("payout", null, (seller, World, 50)));
+
+        Assert.Equal(results, await bank.CorrectAsync((World, seller, 50)));
+        Assert.Equal([wallet, "0"], await bank.BalancesAsync(Wallet, seller));
+    }
+
+    [Fact]
+    public async Task Refunds_stay_and_limit_how_low_the_price_can_go()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        await bank.DoAsync(new ReverseTransaction(TransactionId.Parse("back"), Job) { Amounts = [new Amount(20)] });
+
+        Assert.Equal("AmountExceedsOriginal", await bank.CorrectAsync((Wallet, Seller, 19)));
+        Assert.Equal("new", await bank.CorrectAsync((Wallet, Seller, 45)));
+        Assert.Equal("25", await bank.BalanceAsync(Seller));
+    }
+
+    [Fact]
+    public async Task A_revision_recognizes_a_retry_and_refuses_an_outdated_correction()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        var first = CorrectionTo((Wallet, Seller, 45)) with { Revision = 0 };
+
+        Assert.Equal(("new", "repeat"), (await bank.CorrectAsync(first), await bank.CorrectAsync(first)));
+        var second = CorrectionTo((Wallet, Seller, 60)) with { Id = StepIds.ForCorrection(Job, 1), Revision = 1 };
+        Assert.Equal(("new", "TransactionConflict"), (await bank.CorrectAsync(second), await bank.CorrectAsync(first)));
+        Assert.Equal("60", await bank.BalanceAsync(Seller));
+    }
+
+    [Fact]
+    public async Task A_correction_after_the_read_is_counted()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        bank.Shards[0].Before = async _ =>
+        {
+            bank.Shards[0].Before = _ => Task.CompletedTask;
+            await bank.CorrectAsync((Wallet, Seller, 40));
+        };
+
+        Assert.Equal("new", await bank.CorrectAsync((Wallet, Seller, 45)));
+        Assert.Equal("45", await bank.BalanceAsync(Seller));
+    }
+
+    [Fact]
+    public async Task Grants_refunds_and_voided_orders_have_no_price()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.GrantAsync("credit", Wallet, 30, Day);
+        await bank.DoAsync(Pay("paid", null, (World, Other, 50)));
+        await bank.DoAsync(new ReverseTransaction(TransactionId.Parse("back"), TransactionId.Parse("paid")));
+        await bank.DoAsync(Pay("job", Open, (World, Other, 50)));
+        await bank.DoAsync(new VoidPending(Job));
+
+        var results = new List<string>();
+        foreach (var id in "credit back job".Split(' '))
+        {
+            results.Add(await bank.CorrectAsync(CorrectionTo((World, Wallet, 40)) with { Id = TransactionId.Parse(id) }));
+        }
+
+        Assert.Equal(["AgainstGrant", "AmbiguousRequest", "NotPosted"], results);
+    }
+}

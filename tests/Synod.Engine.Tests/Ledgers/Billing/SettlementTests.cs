@@ -1,0 +1,179 @@
+using Synod.Ledger;
+using static Synod.Engine.Tests.Orders;
+using static Synod.Engine.Tests.ShardedBank;
+
+namespace Synod.Engine.Tests;
+
+/// <summary>A wallet with 100 reserves an estimate of 10, and is then charged the real price.</summary>
+public class SettlementTests
+{
+    private static readonly AccountId Usage = On(0, 2);
+    private static readonly AccountId Team = On(0, 3);
+
+    public static TheoryData<int, ulong, bool> Prices
+    {
+        get
+        {
+            var prices = new TheoryData<int, ulong, bool>();
+            foreach (var price in new ulong[] { 0, 3, 10, 25 })
+            {
+                prices.Add(0, price, false);
+                prices.Add(0, price, true);
+                prices.Add(1, price, false);
+                prices.Add(1, price, true);
+            }
+
+            return prices;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Prices))]
+    public async Task The_price_is_charged_once_before_or_after_the_timeout(int payeesShard, ulong price, bool isLate)
+    {
+        await using var bank = await StartFundedAsync();
+        var payee = On(payeesShard, 2);
+        await bank.DoAsync(Pay("job", ForAMinute, (Wallet, payee, 10)));
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(isLate ? 61 : 1));
+
+        var results = new[] { await bank.SettleAsync(price), await bank.SettleAsync(price) };
+
+        Assert.Equal([isLate && price == 0 ? "repeat" : "new", "repeat"], results);
+        Assert.Equal(($"{100 - price}/0", $"{price}"), (await bank.StateAsync(Wallet), await bank.BalanceAsync(payee)));
+    }
+
+    [Theory]
+    [InlineData(0, 1, false, "AlreadyVoided")]
+    [InlineData(3, 4, false, "TransactionConflict")]
+    [InlineData(3, 0, false, "TransactionConflict")]
+    [InlineData(25, 3, false, "TransactionConflict")]
+    [InlineData(3, 4, true, "TransactionConflict")]
+    public async Task Another_price_is_refused(ulong first, ulong second, bool isLate, string refusal)
+    {
+        await using var bank = await StartJobAsync();
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(isLate ? 61 : 1));
+        await bank.SettleAsync(first);
+
+        Assert.Equal(refusal, await bank.SettleAsync(second));
+        Assert.Equal($"{100 - first}/0", await bank.StateAsync(Wallet));
+    }
+
+    [Fact]
+    public async Task A_price_beyond_the_funds_changes_nothing_unless_the_work_is_done()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(new ChangeAccount(Wallet, null) { DebitLimits = [new(LimitPeriod.Day, new Amount(50))] });
+        await bank.DoAsync(Pay("job", Open, (Wallet, Usage, 10)));
+
+        Assert.Equal(("InsufficientFunds", "DebitLimitExceeded"), (await bank.SettleAsync(120), await bank.SettleAsync(60)));
+        Assert.Equal("100/10", await bank.StateAsync(Wallet));
+
+        await bank.DoAsync(new ChangeAccount(Wallet, null) { Status = AccountStatus.Frozen });
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(Job, new Amount(120)) { WorkIsDone = true }));
+        Assert.Equal("-20/0", await bank.StateAsync(Wallet));
+
+        await bank.DoAsync(new ChangeAccount(Wallet, null) { Status = AccountStatus.Open, Overdraft = Overdraft.Unlimited });
+        var next = Assert.IsType<CommandResult.Refused>(await bank.SubmitAsync(Pay("next", null, (Wallet, Usage, 1))));
+        Assert.Equal(new Amount(120), next.Why.DebitLimit!.Used);
+    }
+
+    [Theory]
+    [InlineData("job", 8, "new", "92/0")]
+    [InlineData("longer", 30, "new", "70/0")]
+    [InlineData("part-1", 6, "new", "94/0")]
+    [InlineData("job", 0, "new", "94/0")]
+    [InlineData("job", 5, "AmountExceedsPending", "94/4")]
+    public async Task The_price_includes_the_captures_of_every_step(string named, ulong price, string result, string wallet)
+    {
+        await using var bank = await StartJobAsync();
+        await bank.CaptureAsync("part-1", 4);
+        await bank.DoAsync(Pay("longer", Open, (Wallet, Usage, 6)) with { Replaces = Job, IfRemaining = [new Amount(6)] });
+        await bank.CaptureAsync("part-2", 2, of: "longer");
+
+        Assert.Equal(result, await bank.SettleAsync(new SettlePending(TransactionId.Parse(named), new Amount(price))));
+        Assert.Equal(wallet, await bank.StateAsync(Wallet));
+        Assert.Equal(result == "new" ? "repeat" : result, await bank.SettleAsync(price));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    [InlineData(25)]
+    public async Task A_capture_after_the_read_is_not_charged_twice(ulong price)
+    {
+        await using var bank = await StartJobAsync();
+        await bank.CaptureAsync("part-1", 1);
+        bank.Shards[0].Before = async _ =>
+        {
+            bank.Shards[0].Before = _ => Task.CompletedTask;
+            await bank.CaptureAsync("part-2", 2);
+        };
+
+        Assert.Equal("new", await bank.SettleAsync(price));
+        Assert.Equal($"{100 - Math.Max(price, 3)}/0", await bank.StateAsync(Wallet));
+    }
+
+    [Theory]
+    [InlineData(7)]
+    [InlineData(25)]
+    public async Task One_price_moves_through_a_chain(ulong price)
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(new ChangeAccount(Team, null) { Overdraft = Overdraft.Unlimited });
+        await bank.DoAsync(Pay("job", Open, (Wallet, Team, 10), (Team, Usage, 10)));
+
+        Assert.Equal("new", await bank.SettleAsync(price));
+        Assert.Equal([$"{100 - price}", "0", $"{price}"], await bank.BalancesAsync(Wallet, Team, Usage));
+    }
+
+    [Fact]
+    public async Task Transfers_that_are_no_chain_need_an_amount_each()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", Open, (Wallet, Team, 10), (Wallet, Usage, 10)));
+
+        Assert.Equal("AmbiguousRequest", await bank.SettleAsync(5));
+        Assert.Equal("AmountExceedsPending", await bank.SettleAsync(new SettlePending(Job, null) { Amounts = [new(5)] }));
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(Job, null) { Amounts = [new(0), new(12)] }));
+        Assert.Equal(["88", "0", "12"], await bank.BalancesAsync(Wallet, Team, Usage));
+    }
+
+    [Theory]
+    [InlineData(3, "2", "100")]
+    [InlineData(25, "0", "80")]
+    public async Task The_price_of_a_total_is_taken_from_its_sources_in_order(ulong price, string first, string second)
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("bonus", null, (World, Team, 5)));
+        await bank.DoAsync(Pay("job", Open, (Team, Usage, 0), (Wallet, Usage, 0)) with { Total = new Amount(10) });
+
+        Assert.Equal(("new", "repeat"), (await bank.SettleAsync(price), await bank.SettleAsync(price)));
+        Assert.Equal([first, second], await bank.BalancesAsync(Team, Wallet));
+    }
+
+    [Fact]
+    public async Task Only_a_reservation_whose_id_leaves_room_is_settled()
+    {
+        await using var bank = await StartFundedAsync();
+        var longest = new string('x', StepIds.MaxLength);
+        await bank.DoAsync(Pay("paid", null, (Wallet, Usage, 10)));
+        await bank.DoAsync(new ReverseTransaction(TransactionId.Parse("back"), TransactionId.Parse("paid")) { Pending = Open });
+        await bank.DoAsync(Pay(longest, Open, (Wallet, Usage, 10)));
+        await bank.DoAsync(Pay(longest + "x", Open, (Wallet, Usage, 10)));
+
+        var results = new List<string>();
+        foreach (var id in new[] { "none", "paid", "back", longest + "x", longest })
+        {
+            results.Add(await bank.SettleAsync(new SettlePending(TransactionId.Parse(id), new Amount(11))));
+        }
+
+        Assert.Equal(["TransactionNotFound", "NotPending", "NotReplaceable", "LimitReached", "new"], results);
+    }
+
+    private static async Task<ShardedBank> StartJobAsync()
+    {
+        var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", ForAMinute, (Wallet, Usage, 10)));
+        return bank;
+    }
+}
