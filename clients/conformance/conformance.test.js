@@ -7,6 +7,7 @@ import { startDrivers } from './drivers.js';
 import { longTest, shortTest } from './effort.js';
 import { payThroughKill } from './machines.js';
 import { afterCommit, page, redirect, startProxy } from './proxy.js';
+import billing from './scenarios/billing.js';
 import calls from './scenarios/calls.js';
 import changes from './scenarios/changes.js';
 import faults from './scenarios/faults.js';
@@ -44,7 +45,7 @@ after(async () => {
   console.table(table);
 });
 
-const scenarios = [calls, options, faults, leaders, webhooks, proofs, reservations, grants, limits, changes].flat();
+const scenarios = [calls, options, faults, leaders, webhooks, proofs, reservations, grants, limits, changes, billing].flat();
 for (const { name, ledger, notDotNet, run } of scenarios) {
   shortTest(name, { concurrency: true, timeout: 180_000 }, t => withEach(t, notDotNet, async driver => {
     const books = { ...await createLedger(server, apiKey, ledger), apiKey };

@@ -2,13 +2,13 @@
 
 const ANSWERS = [
   'Account', 'AccountList', 'Accounts', 'Author', 'Balances', 'BatchResults', 'Chart', 'Erasure', 'Event', 'Events', 'FailedEvents',
-  'GrantExpiry', 'GrantList', 'History', 'Journal', 'Ledger', 'Ledgers', 'LedgerWithHeads', 'MetadataVersions', 'Problem', 'Statement',
-  'Transaction', 'TransactionList', 'Webhook', 'Webhooks',
+  'GrantExpiry', 'GrantList', 'History', 'Journal', 'Ledger', 'Ledgers', 'LedgerWithHeads', 'MetadataVersions', 'Problem', 'Results',
+  'Statement', 'Transaction', 'TransactionList', 'Webhook', 'Webhooks',
 ];
 
 const BODIES = [
   'AccountChangeRequest', 'AccountRequest', 'ChartRequest', 'LedgerRequest', 'MetadataChangeRequest', 'PostRequest', 'ReverseRequest',
-  'TransactionRequest', 'WebhookRequest', 'BatchRequest', 'GrantExpiryRequest',
+  'TransactionRequest', 'WebhookRequest', 'BatchRequest', 'GrantExpiryRequest', 'SettleRequest', 'CorrectRequest',
 ];
 
 // The operation whose parameters a query has, and which of them.
@@ -42,6 +42,7 @@ const NAMES = {
   'BatchItem.post': 'PostItem', 'BatchItem.void': 'VoidItem', 'BatchItem.reverse': 'ReverseItem', 'ReverseItem.pending': 'PendingRefund',
   'AccountChangeRequest.debitLimits': 'DebitLimit', 'AccountChangeRequest.thisPeriod': 'PeriodChange',
   'AccountSummary.debitLimits': 'DebitLimitUsage', 'Problem.debitLimit': 'AccountDebitLimit',
+  'CorrectRequest.transfers': 'CorrectedTransfer',
 };
 
 // Parameters that a client's user sees differently.

@@ -61,6 +61,21 @@ func (l *Ledger) Void(ctx context.Context, reservation string) (Transaction, err
 	return transact(ctx, l.at("transactions", reservation, "void"), nil)
 }
 
+// Settle ends a reservation at its real price, which may be higher, and also after its timeout.
+// It returns the transaction that has ended it. A repeat with the same price is harmless.
+func (l *Ledger) Settle(ctx context.Context, reservation string, settlement SettleRequest) (Transaction, error) {
+	return transact(ctx, l.at("transactions", reservation, "settle"), settlement)
+}
+
+// Correct changes what an order has charged, by moving only the difference. It returns a result for each new transaction.
+// Without a Revision it could undo a later correction, so it is not sent again after an attempt that may have happened.
+func (l *Ledger) Correct(ctx context.Context, order string, correction CorrectRequest) ([]ItemResult, error) {
+	route := l.at("transactions", order, "correct")
+	route.isAtMostOnce = correction.Revision == nil && !correction.Preview
+	response, err := call[Results](ctx, http.MethodPost, route, correction)
+	return response.Results, err
+}
+
 // Reverse refunds a posted transaction or a part of it, and returns the refund.
 func (l *Ledger) Reverse(ctx context.Context, original string, refund ReverseRequest) (Transaction, error) {
 	return unlessReleased(transact(ctx, l.at("transactions", original, "reverse"), refund))

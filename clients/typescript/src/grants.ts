@@ -16,6 +16,8 @@ export class Grants {
    */
   async change(transaction: string, change: api.GrantExpiryRequest): Promise<api.GrantExpiry> {
     const route = this.route.at(transaction);
-    return change.expiresAt === 'now' ? route.change('PATCH', 'GrantExpiry', change) : route.changeAtMostOnce('GrantExpiry', change);
+    return change.expiresAt === 'now'
+      ? route.change('PATCH', 'GrantExpiry', change)
+      : route.changeAtMostOnce('PATCH', 'GrantExpiry', change);
   }
 }

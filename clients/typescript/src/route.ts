@@ -58,8 +58,8 @@ export class Route {
   }
 
   /** Sends a change that could undo a later one, and so is not sent again after an attempt that may have happened. */
-  async changeAtMostOnce<Name extends keyof Answers>(name: Name, body: object): Promise<Answers[Name]> {
-    const call = { method: 'PATCH', path: this.path, body: encode(body), isWrite: true, isAtMostOnce: true, signal: this.signal };
+  async changeAtMostOnce<Name extends keyof Answers>(method: string, name: Name, body: object): Promise<Answers[Name]> {
+    const call = { method, path: this.path, body: encode(body), isWrite: true, isAtMostOnce: true, signal: this.signal };
     return decode(name, (await this.transport.send(call)).text);
   }
 

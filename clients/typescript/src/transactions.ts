@@ -41,6 +41,25 @@ export class Transactions {
     return this.route.at(reservation, 'void').create('POST', 'Transaction');
   }
 
+  /**
+   * Ends a reservation at its real price, which may be higher, and also after its timeout. Returns the transaction that has ended it.
+   * A repeat with the same price is harmless.
+   */
+  async settle(reservation: string, settlement: api.SettleRequest): Promise<Written<api.Transaction>> {
+    return this.route.at(reservation, 'settle').create('POST', 'Transaction', settlement);
+  }
+
+  /**
+   * Changes what an order has charged, by moving only the difference. Returns a result for each new transaction.
+   * Without a `revision` it could undo a later correction, so it is not sent again after an attempt that may have happened.
+   */
+  async correct(order: string, correction: api.CorrectRequest): Promise<api.ItemResult[]> {
+    const route = this.route.at(order, 'correct');
+    const isRepeatable = correction.preview || typeof correction.revision === 'number';
+    const response = isRepeatable ? route.change('POST', 'Results', correction) : route.changeAtMostOnce('POST', 'Results', correction);
+    return (await response).results;
+  }
+
   /** Refunds a posted transaction or a part of it, and returns the refund. */
   async reverse(original: string, refund: api.ReverseRequest): Promise<Written<api.Transaction>> {
     return unlessReleased(await this.route.at(original, 'reverse').create('POST', 'Transaction', refund));

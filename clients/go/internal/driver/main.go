@@ -44,6 +44,7 @@ func calls() object {
 
 		"transactions.submit": b.SubmitWith, "transactions.reserve": reserve, "transactions.submitMany": b.SubmitMany,
 		"transactions.post": b.PostWith, "transactions.void": b.Void, "transactions.reverse": b.Reverse, "transactions.mark": b.Mark,
+		"transactions.settle": b.Settle, "transactions.correct": b.Correct,
 		"transactions.get": b.Transaction, "transactions.list": b.Transactions, "transactions.metadataVersions": b.MetadataVersions,
 		"transactions.eraseMetadata": b.EraseTransactionMetadata, "transactions.author": b.Author, "transactions.receipt": b.ReceiptWith,
 

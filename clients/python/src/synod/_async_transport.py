@@ -160,9 +160,9 @@ class AsyncRoute:
         attempt = await self.send(method, body)
         return decode(model, attempt.body)
 
-    async def change_at_most_once(self, model: type[T], body: object) -> T:
+    async def change_at_most_once(self, method: str, model: type[T], body: object) -> T:
         """Sends a change that could undo a later one, and so is not sent again after an attempt that may have happened."""
-        attempt = await self.transport.send("PATCH", self.path, encode(body), is_write=True, is_at_most_once=True)
+        attempt = await self.transport.send(method, self.path, encode(body), is_write=True, is_at_most_once=True)
         return decode(model, attempt.body)
 
     async def change_newest(self, model: type[R], body_of: Callable[[int], object], stale: type[Refused]) -> R:
