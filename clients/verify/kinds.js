@@ -7,7 +7,7 @@ const kinds = {
   authorsNamed: 21, metadataChanged: 22, orderTaken: 23, acceptorsChanged: 24, chartSet: 30, closedBalanceStated: 31,
   ledgerStateChanged: 32, shardStateChanged: 33, grantExpiryChanged: 34, pendingReplaced: 35, accountLimited: 36, dayBegun: 37,
   accountLimitedWithTerms: 38, limitPeriodSet: 39, limitsPassed: 40, limitWarned: 41, accountLimitedWithThresholds: 42,
-  limitWarnedWithCause: 43,
+  limitWarnedWithCause: 43, grantKept: 48,
 };
 
 /** The kinds of entries (docs/reference/formats.md, "Entry"). */

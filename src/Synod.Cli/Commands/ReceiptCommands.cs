@@ -254,6 +254,7 @@ internal static class ReceiptText
             + (reserved.Original is { } original ? $", as a refund of {original}" : ""),
         MetadataChanged changed => $"the metadata of transaction {changed.Id} was changed: revision {changed.Revision}",
         GrantExpiryChanged changed => $"the expiry of grants of transaction {changed.Id} was changed to {changed.ExpiresAt}",
+        GrantKept kept => $"the expired grant {kept.Id} of account {kept.Grant.Holder} is kept for open reservations: nothing moved",
         PendingPosted posted => $"the reservation {posted.Id} was posted",
         PendingVoided { ReplacedBy: { } successor } replaced => $"the reservation {replaced.Id} was replaced by {successor}",
         PendingVoided voided => $"the reservation {voided.Id} was voided: nothing moved",
@@ -301,6 +302,7 @@ internal static class ReceiptText
         TransactionAborted aborted => aborted.Id.Value,
         MetadataChanged changed => changed.Id.Value,
         GrantExpiryChanged changed => changed.Id.Value,
+        GrantKept kept => kept.Id.Value,
         _ => null,
     };
 

@@ -156,6 +156,7 @@ public class SurrogateTests
         new Grant(Id, Noon, Account.Id, new Amount(4), new Amount(5)) { OriginalExpiresAt = new(5) }, ChangeGrant.End(Id),
         new GrantChange(3, GrantChangeKind.Lapsed, Id, Noon, Account.Id, new(4)), new ChangeGrant(Id, Noon) { Account = Account.Id },
         new GrantExpiryChanged(Noon, Id, Noon, new([new(Account.Id, new(5), Account.Id)])), new GrantPlace(Noon, Account.Id, Id, 7),
+        new GrantKept(Noon, Id, new(Account.Id, new(5), Account.Id), new(4)),
         new DebitLimit(LimitPeriod.Month, new(7)), new DebitLimitUsage(LimitPeriod.Month, new(7), new(9), Noon),
         new DayBegun(new(5), Noon, Noon), new DebitLimit(LimitPeriod.Week, new(7)) { StartDay = 3, WarnAtPercent = 80 },
         new DebitLimitUsage(LimitPeriod.Week, new(7), new(9), Noon) { StartDay = 3, WarnAtPercent = 80, Extra = new(4) },

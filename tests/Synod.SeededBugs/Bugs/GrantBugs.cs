@@ -35,8 +35,9 @@ internal static class GrantBugs
             new(Rules, "[new(holder, due.Giver, due.Left)]", "[new(holder, due.Giver, new(due.Left.Value + due.Reserved.Value))]")),
         Of(
             "late-release-becomes-permanent", "Credit that is released after its expiry stays as permanent money, and the auditor agrees.",
-            new(Rules, "draw, released,", "draw, draw.ExpiresAt <= Time ? 0 : released,"),
-            new("Synod.Ledger.AuditBooks", "left: 1, reserved: -1", "left: draw.ExpiresAt <= date ? 0 : 1, reserved: -1")),
+            new("Synod.Ledger.KeepRules", "ReturnLate(keep.Amount - amount, date)", "ReturnLate(0, date)"),
+            new("Synod.Ledger.AuditBooks.ReleaseSurplus", "Return(holder, kept.Grant.Draw(0, (UInt128)surplus), reserved: -1, date)",
+                "Move(holder, kept.Grant.Draw(0, (UInt128)surplus), left: 0, reserved: -1)")),
         Of(
             "late-refund-becomes-permanent", "Credit that is refunded after its expiry stays as permanent money.",
             new SourceEdit(
@@ -74,8 +75,8 @@ internal static class GrantBugs
             "step-skips-the-draw", "A plain payment to another shard is decided from its bytes, and draws nothing.",
             new SourceEdit(Draft, "|| DebitsGrants(steps.Transactions, number)", "")),
         Of(
-            "snapshot-forgets-held-draws", "After a restart, a pending transaction posts without its draws.",
-            new("Synod.Ledger.SnapshotCodec", "WriteDraws(ref writer, reservation.Draws)", "WriteDraws(ref writer, null)"),
+            "snapshot-forgets-kept-grants", "After a restart, a pending transaction posts without the grants that were kept for it.",
+            new("Synod.Ledger.SnapshotCodec", "WriteKeep(ref writer, grant.Keep)", "WriteKeep(ref writer, null)"),
             new("Synod.Ledger.SnapshotCodec", "|| !AreDrawsReserved(state)", "")),
         Of(
             "second-expiry-dropped", "Only a transaction's first grant expires, and the others are permanent money.",

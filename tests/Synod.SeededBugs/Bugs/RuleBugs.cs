@@ -79,7 +79,7 @@ internal static class RuleBugs
             Checker = ChainAudits,
             MaxSeeds = 500,
             Harm = "A reservation is released at the date at which it was to be posted.",
-            Edits = [new("Synod.Ledger.BlockOverlay", "PostsWhenDue = postAt is not null", "PostsWhenDue = false")],
+            Edits = [new("Synod.Ledger.EstimateRules", "PostsWhenDue = entry.Additions?.PostAt is not null", "PostsWhenDue = false")],
         },
         new()
         {

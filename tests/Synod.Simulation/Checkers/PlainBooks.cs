@@ -28,7 +28,8 @@ public sealed class PlainBooks(ShardKey shard)
     // The amounts that lapsed in the newest block. A lapse may uncover a debt, whatever the overdraft and the status.
     private readonly Dictionary<AccountId, BigInteger> _lapsed = [];
 
-    // The amounts that new transactions of the newest block drew from grants. The overdraft applies only to permanent money.
+    // The amounts that new transactions of the newest block drew from grants, or that grants cover. The overdraft applies only to
+    // permanent money.
     private readonly Dictionary<AccountId, BigInteger> _drawn = [];
 
     /// <summary>All accounts.</summary>
@@ -58,6 +59,9 @@ public sealed class PlainBooks(ShardKey shard)
 
     /// <summary>The newest part of a reservation that the hold at a position has recorded; null for none.</summary>
     public ulong? HeardBy(ulong hold) => _heard.TryGetValue(hold, out var part) ? part : null;
+
+    /// <summary>Notes the part of a new estimate that an account's grants cover.</summary>
+    public void NoteCovered(AccountId holder, BigInteger amount) => _drawn[holder] = _drawn.GetValueOrDefault(holder) + amount;
 
     /// <summary>Takes in the next entry of the chain.</summary>
     public void Apply(Entry entry, ulong position)

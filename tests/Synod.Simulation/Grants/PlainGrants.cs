@@ -8,7 +8,7 @@ namespace Synod.Simulation;
 /// index, and compares them with the recorded ones.
 /// </summary>
 /// <param name="books">The shard's accounts, which take in each entry first.</param>
-public sealed class PlainGrants(PlainBooks books)
+public sealed partial class PlainGrants(PlainBooks books)
 {
     // Also the empty ones, since a refund can fill them again.
     private readonly List<PlainGrant> _grants = [];
@@ -43,6 +43,7 @@ public sealed class PlainGrants(PlainBooks books)
         IReadOnlyList<GrantChange> recorded = [.. entry.Additions?.GrantChanges ?? Enumerable.Empty<GrantChange>()];
         if (_grants.Count == 0 && recorded.Count == 0)
         {
+            FollowEstimates(entry);
             return;
         }
 
@@ -55,11 +56,13 @@ public sealed class PlainGrants(PlainBooks books)
         var changes = entry switch
         {
             TransactionPosted { IsLapse: true } lapse => [Lapse(lapse, recorded[0])],
-            TransactionPosted { Additions.Capture: { } part } capture => UseHeld(part.Reservation, capture.Transfers),
+            TransactionPosted { Additions.Capture: { } part } capture => Post(part.Reservation, capture.Transfers),
             TransactionEntry { Original: { } original } refund => Refund(refund, original),
+            TransactionEntry estimate when _estimates.IsMadeBy(estimate) => Reserve(estimate),
             TransactionEntry payment => Pay(payment, recorded),
             ResolutionEntry end => End(end),
             GrantExpiryChanged changed => MoveExpiries(changed),
+            GrantKept kept => Keep(kept),
             _ => [],
         };
         GrantChange[] expected = [.. changes.Select(change => change.ToRecord())];
@@ -67,6 +70,7 @@ public sealed class PlainGrants(PlainBooks books)
             recorded.SequenceEqual(expected),
             () => $"{entry} records [{string.Join(", ", recorded)}], not [{string.Join(", ", expected)}].");
         Remember(entry, changes);
+        FollowEstimates(entry);
         foreach (var (id, account) in books.Accounts)
         {
             CheckAccount(entry, id, account);
@@ -81,7 +85,7 @@ public sealed class PlainGrants(PlainBooks books)
     }
 
     // Formatting an entry for every check would take most of a run's time.
-    private static void Require(bool condition, Func<string> otherwise)
+    internal static void Require(bool condition, Func<string> otherwise)
     {
         if (!condition)
         {
@@ -89,7 +93,7 @@ public sealed class PlainGrants(PlainBooks books)
         }
     }
 
-    private static BigInteger Sum(IEnumerable<BigInteger> amounts) => amounts.Aggregate(BigInteger.Zero, BigInteger.Add);
+    internal static BigInteger Sum(IEnumerable<BigInteger> amounts) => amounts.Aggregate(BigInteger.Zero, BigInteger.Add);
 
     private static Change Draw(TransactionEntry entry, int transfer, PlainGrant grant, BigInteger amount)
     {
@@ -124,6 +128,7 @@ public sealed class PlainGrants(PlainBooks books)
             grant.ReturnedAt = entry.EffectiveAt;
         }
 
+        grant.IsRefilled |= repaid < amount && grant.Expiry <= entry.Timestamp;
         if (grant.Expiry <= entry.Timestamp && !_isSealed)
         {
             _refilled.Add(grant);
@@ -174,10 +179,11 @@ public sealed class PlainGrants(PlainBooks books)
     // Only the request knows which transfers give, so these records are trusted here. The balances at the end of a run confirm them.
     private List<Change> Pay(TransactionEntry payment, IReadOnlyList<GrantChange> recorded)
     {
+        var inherited = _estimates.InheritedBy(payment);
         var changes = new List<Change>();
         foreach (var (i, transfer) in payment.Transfers.Index())
         {
-            BigInteger rest = transfer.Amount.Value;
+            var rest = DrawKept(i, transfer, inherited, changes);
             foreach (var grant in Open.Where(grant => grant.Holder == transfer.Debit && grant.Left > 0).TakeWhile(_ => rest > 0))
             {
                 changes.Add(Draw(payment, i, grant, BigInteger.Min(rest, grant.Left)));
@@ -212,14 +218,15 @@ public sealed class PlainGrants(PlainBooks books)
     {
         var grant = Find(lapse.Transfers[0].Debit, recorded.ExpiresAt, recorded.Transaction, recorded.Giver);
         Require(grant is not null && grant.Left > 0 && grant.Expiry <= lapse.Timestamp, () => $"{lapse.Id} ends no due grant.");
-        var (left, date) = (grant!.Left, new[] { grant.Expiry, grant.ReturnedAt, books.ClosedBefore }.Max());
+        Require(grant!.Claimed == 0, () => $"{grant} lapses although open estimates need it.");
+        var (left, date) = (grant.Left, new[] { grant.Expiry, grant.ReturnedAt, books.ClosedBefore }.Max());
         Require(
             lapse.Transfers.SequenceEqual([new Transfer(grant.Holder, grant.Giver, new Amount((UInt128)left))]),
             () => $"{lapse.Id} moves {lapse.Transfers[0]}, which is not the rest of {grant}.");
         Require(lapse.EffectiveAt == date, () => $"The lapse of {grant} is dated {lapse.EffectiveAt}, not {date}.");
         Require(
             lapse.Reference.Value == $"lapse of {grant.Transaction}", () => $"The lapse of {grant} has the reference '{lapse.Reference}'.");
-        (grant.Left, grant.ReturnedAt) = (0, default);
+        (grant.Left, grant.ReturnedAt, grant.IsRefilled) = (0, default, false);
         return new Change(0, GrantChangeKind.Lapsed, grant, left);
     }
 
@@ -241,7 +248,7 @@ public sealed class PlainGrants(PlainBooks books)
 
     private List<Change> End(ResolutionEntry end)
     {
-        var changes = end is PendingPosted posted ? UseHeld(end.Id, posted.Transfers) : [];
+        var changes = end is PendingPosted posted ? Post(end.Id, posted.Transfers) : [];
         foreach (var (transfer, _, grant, amount) in _held.GetValueOrDefault(end.Id, []).Where(draw => draw.Amount > 0))
         {
             Return(end, transfer, grant, amount);
@@ -320,7 +327,7 @@ public sealed class PlainGrants(PlainBooks books)
     {
         var (held, given) = (_grants.FindAll(grant => grant.Holder == id), _grants.FindAll(grant => grant.Giver == id));
         var (left, mayReturn) = (Sum(held.Select(grant => grant.Left)), Sum(given.Select(grant => grant.Left + grant.Reserved)));
-        var permanent = -books.OwedBy(id) - left;
+        var permanent = -books.OwedBy(id) - left + Sum(held.Select(grant => grant.Claimed));
         Require(
             account.Overdraft.Limit is not { } limit || -permanent <= limit.Value
                 || permanent >= _permanent.GetValueOrDefault(id, permanent) || entry.Additions?.IsPastOverdraft == true,
@@ -369,8 +376,17 @@ public sealed record PlainGrant(AccountId Holder, Timestamp OriginalExpiry, Tran
     /// <summary>The amount that can be drawn.</summary>
     public BigInteger Left { get; set; }
 
-    /// <summary>The amount that pending transactions hold.</summary>
+    /// <summary>The amount that pending transactions have drawn, or that it keeps for estimates.</summary>
     public BigInteger Reserved { get; set; }
+
+    /// <summary>The part of <see cref="Left"/> that the open estimates would draw now.</summary>
+    public BigInteger Claimed { get; set; }
+
+    /// <summary>True if <see cref="Left"/> came back after the expiry.</summary>
+    public bool IsRefilled { get; set; }
+
+    /// <summary>The amount on which estimates may count.</summary>
+    public BigInteger Usable => IsRefilled ? 0 : Left;
 
     /// <summary>The permanent money that its reversals took, and that returns have not repaid.</summary>
     public BigInteger Charge { get; set; }
@@ -379,7 +395,7 @@ public sealed record PlainGrant(AccountId Holder, Timestamp OriginalExpiry, Tran
     public Timestamp ReturnedAt { get; set; }
 
     /// <summary>The grant as a read shows it.</summary>
-    public Grant ToGrant() => new(Transaction, Expiry, Giver, new Amount((UInt128)Left), new Amount((UInt128)Reserved))
+    public Grant ToGrant() => new(Transaction, Expiry, Giver, new((UInt128)(Left - Claimed)), new((UInt128)(Reserved + Claimed)))
     {
         OriginalExpiresAt = Expiry == OriginalExpiry ? null : OriginalExpiry,
     };

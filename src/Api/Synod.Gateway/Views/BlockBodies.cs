@@ -80,6 +80,7 @@ internal sealed record BlockBody(
 [JsonDerivedType(typeof(LedgerStateChangedBody), "ledger-state-changed")]
 [JsonDerivedType(typeof(ShardStateChangedBody), "shard-state-changed")]
 [JsonDerivedType(typeof(GrantExpiryChangedBody), "grant-expiry-changed")]
+[JsonDerivedType(typeof(GrantKeptBody), "grant-kept")]
 [JsonDerivedType(typeof(DayBegunBody), "day-begun")]
 [JsonDerivedType(typeof(LimitPeriodSetBody), "limit-period-set")]
 [JsonDerivedType(typeof(LimitsPassedBody), "limits-passed")]
@@ -150,6 +151,7 @@ internal abstract record EntryBody
                 e.Id.Value, e.Creation, e.Revision, e.Before,
                 e.MetadataCommitment?.ToString(), MetadataOf(e.MetadataCommitment, attachment), salt),
             GrantExpiryChanged e => new GrantExpiryChangedBody(e.Id.Value, e.ExpiresAt, [.. e.Grants.Select(ChangedGrantBody.From)]),
+            GrantKept e => new GrantKeptBody(e.Id.Value, ChangedGrantBody.From(e.Grant), e.Amount),
             PendingPosted e => new PendingPostedBody(e.Id.Value, e.Transfers),
             PendingVoided e => new PendingVoidedBody(e.Id.Value, e.ReplacedBy?.Value),
             PendingExpired e => new PendingExpiredBody(e.Id.Value),
@@ -239,6 +241,12 @@ internal sealed record GrantExpiryChangedBody(
     [property: Description("The transaction that gave the grants.")] string Id,
     [property: Description("Their new expiry.")] Timestamp ExpiresAt,
     IReadOnlyList<ChangedGrantBody> Grants) : EntryBody;
+
+[Description("A grant has expired, and keeps an amount for the pending transactions that are open.")]
+internal sealed record GrantKeptBody(
+    [property: Description("The transaction that gave the grant.")] string Id,
+    ChangedGrantBody Grant,
+    [property: Description("The amount that it keeps.")] Amount Amount) : EntryBody;
 
 [Description("One of the grants that a transaction gave.")]
 internal sealed record ChangedGrantBody(

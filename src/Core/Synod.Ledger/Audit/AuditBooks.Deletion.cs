@@ -40,5 +40,5 @@ internal sealed partial class AuditBooks
     private bool IsOfClient(Entry entry) => entry is PendingPosted posted
         ? !(_reserved.GetValueOrDefault(posted.Id)?.Additions?.PostAt <= entry.Timestamp)
         : entry is TransactionEntry or TransactionPrepared or PendingVoided or AccountOpened or AccountChanged or MetadataChanged
-            or GrantExpiryChanged or DayBegun or LimitPeriodSet or LimitsPassed or LimitWarned;
+            or GrantExpiryChanged or GrantKept or DayBegun or LimitPeriodSet or LimitsPassed or LimitWarned;
 }

@@ -24,7 +24,7 @@ internal sealed partial class AuditBooks
     // The accounts from whose grants the current entry draws.
     private readonly HashSet<AccountId> _drawnFrom = [];
 
-    // How much the current entry adds to the amounts left of each account's grants.
+    // How much the current entry adds to the amounts left of each account's grants, less those that its estimates need.
     private readonly Dictionary<AccountId, BigInteger> _granted = [];
 
     // The time of the current entry.
@@ -35,9 +35,21 @@ internal sealed partial class AuditBooks
         .Select(one => (
             new GrantName(holder, one.Transaction, one.OriginalExpiresAt ?? one.ExpiresAt, one.Giver), one.ExpiresAt,
             (BigInteger)one.Left.Value, (BigInteger)one.Reserved.Value))
-        .SequenceEqual(GrantsOf(holder).Select(one => (one.Name, one.Expiry, one.Left, one.Reserved)))
+        .SequenceEqual(ShownGrantsOf(holder))
         ? null
         : $"The entries of the account '{holder}' do not add up to its grants.";
+
+    /// <summary>An account's grants, in which the amounts that cover its estimates count as reserved.</summary>
+    private IEnumerable<(GrantName, Timestamp, BigInteger, BigInteger)> ShownGrantsOf(AccountId holder)
+    {
+        var rest = CoverOf(holder).ByGrants;
+        foreach (var grant in GrantsOf(holder))
+        {
+            var part = BigInteger.Min(rest, grant.Usable);
+            rest -= part;
+            yield return (grant.Name, grant.Expiry, grant.Left - part, grant.Reserved + part);
+        }
+    }
 
     /// <summary>Books an entry's effect on grants, before its effect on the totals. Returns its fault, or null.</summary>
     private string? BookGrants(Entry entry)
@@ -46,19 +58,18 @@ internal sealed partial class AuditBooks
         _drawnFrom.Clear();
         _granted.Clear();
         _now = entry.Timestamp;
-        if (entry is GrantExpiryChanged changed)
-        {
-            return ChangeExpiries(changed);
-        }
-
         var stated = entry.Additions?.GrantChanges ?? NoChanges;
-        return _grants.Count == 0 && stated.Count == 0 ? null : entry switch
+        return entry switch
         {
-            TransactionPosted { Additions.Capture: { } capture } part => Spend(capture.Reservation, part.Transfers, stated, null),
-            ResolutionEntry end => Spend(end.Id, (end as PendingPosted)?.Transfers, stated, end.EffectiveAt),
+            GrantExpiryChanged changed => ChangeExpiries(changed),
+            GrantKept kept => Keep(kept),
+            SettingChanged { Name: "rules/estimates", Value: "all" or "later" } setting => SwitchToEstimates(setting),
+            _ when _grants.Count == 0 && stated.Count == 0 && !_hasEstimates => null,
+            TransactionPosted { Additions.Capture: { } capture } part => Spend(part, capture.Reservation, part.Transfers, stated),
+            ResolutionEntry end => Spend(end, end.Id, (end as PendingPosted)?.Transfers, stated),
             TransactionPosted { IsLapse: true } lapse => Lapse(lapse, stated[0]),
-            TransactionEntry { Original: null } made => DueProblem(made.Transfers, made.Timestamp) ?? Pay(made, stated),
-            TransactionEntry refund => DueProblem(refund.Transfers, refund.Timestamp) ?? Undo(refund, stated),
+            TransactionEntry made => DueProblem(made.Transfers, made.Timestamp)
+                ?? BookWithEstimates(made, () => made.Original is null ? Pay(made, stated) : Undo(made, stated)),
             TransactionPrepared leg => DueProblem(leg.Transfers, leg.Timestamp) ?? TakeForLeg(leg),
             AccountChanged { Status: AccountStatus.Closed, Id: var id } when _grants.ContainsKey(id) || _given.GetValueOrDefault(id) > 0 =>
                 $"It closes the account '{id}', which has grants or gave some.",
@@ -76,7 +87,7 @@ internal sealed partial class AuditBooks
     private bool PaysWithGrants(AccountId id) => _drawnFrom.Contains(id) && !_takenFrom.Contains(id);
 
     private bool LacksPermanentMoney(AccountId id) => _grants.TryGetValue(id, out var grants)
-        && !_accounts[id].Allows(grants.Aggregate(_accounts[id].Range.Lowest, (rest, grant) => rest - grant.Left));
+        && !_accounts[id].Allows(grants.Aggregate(_accounts[id].Range.Lowest + CoverOf(id).ByGrants, (rest, grant) => rest - grant.Left));
 
     // Only accounts with grants come here, and their normal side is credit.
     private bool RaisesPermanentMoney(Entry entry, AccountId id)
@@ -100,25 +111,37 @@ internal sealed partial class AuditBooks
 
     private string? Pay(TransactionEntry entry, ValueList<GrantChange> stated)
     {
+        if (IsEstimate(entry))
+        {
+            // Whether the grants cover it follows once it is booked.
+            _drawnFrom.UnionWith(entry.Transfers.Select(transfer => transfer.Debit).Where(_grants.ContainsKey));
+            return Differ([], stated);
+        }
+
+        var inherited = InheritedBy(entry);
         var expected = new List<GrantChange>();
         var expiries = stated.Where(c => c.Kind == GrantChangeKind.Given).ToLookup(c => c.Transfer);
         for (var i = 0; i < entry.Transfers.Count; i++)
         {
             var (debit, credit, amount) = entry.Transfers[i];
-            var rest = amount.Value;
+            var rest = DrawKept(i, entry.Transfers[i], inherited, expected);
             while (rest > 0 && GrantsOf(debit).FirstOrDefault(grant => grant.Left > 0) is { } first)
             {
                 var part = (UInt128)BigInteger.Min(rest, first.Left);
-                var (_, transaction, original, giver) = first.Name;
-                expected.Add(new GrantChange(i, GrantChangeKind.Drawn, transaction, original, giver, new Amount(part)));
-                _drawnFrom.Add(debit);
+                expected.Add(first.Name.Draw(i, part));
                 Move(debit, expected[^1], left: -1, reserved: entry is TransactionReserved ? 1 : 0);
                 if (first.Left.IsZero)
                 {
                     first.LastReturn = default;
+                    first.IsRefilled = false;
                 }
 
                 rest -= part;
+            }
+
+            if (rest < amount.Value)
+            {
+                _drawnFrom.Add(debit);
             }
 
             if (rest > 0)
@@ -165,7 +188,7 @@ internal sealed partial class AuditBooks
             var (debit, credit, _) = transfers[change.Transfer];
             if (change.Kind == GrantChangeKind.Returned && MayHold(credit, change.Giver))
             {
-                Move(credit, change, left: 1, reserved: 0).Returned(entry.EffectiveAt);
+                Return(credit, change, reserved: 0, entry.EffectiveAt);
             }
             else if (change.Kind != GrantChangeKind.Drawn || !TryTakeBack(debit, change, entry.Additions!.IsPastOverdraft))
             {
@@ -203,9 +226,20 @@ internal sealed partial class AuditBooks
         return null;
     }
 
-    private string? Spend(TransactionId id, TransferList? posted, ValueList<GrantChange> stated, Timestamp? releasedAt)
+    private string? Spend(Entry entry, TransactionId id, TransferList? posted, ValueList<GrantChange> stated)
     {
-        if (!_reserved.TryGetValue(id, out var reservation) || !_draws.Remove(id, out var draws))
+        // A posting beyond the reservation is reported when the totals are booked.
+        if (!_reserved.TryGetValue(id, out var reservation) || (posted is not null && !IsPart(posted, reservation.Transfers)))
+        {
+            return null;
+        }
+
+        if (_estimateIds.Contains(id))
+        {
+            return SpendEstimate(entry, reservation, posted, stated);
+        }
+
+        if (!_draws.Remove(id, out var draws))
         {
             return Differ([], stated);
         }
@@ -227,9 +261,9 @@ internal sealed partial class AuditBooks
         spent.RemoveAll(draw => draw.Amount.IsZero);
         kept.RemoveAll(draw => draw.Amount.IsZero);
         spent.ForEach(draw => Move(reservation.Transfers[draw.Transfer].Debit, draw, left: 0, reserved: -1));
-        if (releasedAt is { } date)
+        if (entry is ResolutionEntry)
         {
-            kept.ForEach(draw => Move(reservation.Transfers[draw.Transfer].Debit, draw, left: 1, reserved: -1).Returned(date));
+            kept.ForEach(draw => Return(reservation.Transfers[draw.Transfer].Debit, draw, reserved: -1, entry.EffectiveAt));
         }
         else if (kept.Count > 0)
         {
@@ -242,9 +276,16 @@ internal sealed partial class AuditBooks
     private string? Lapse(TransactionPosted lapse, GrantChange change)
     {
         var holder = lapse.Transfers[0].Debit;
+        var name = new GrantName(holder, change.Transaction, change.ExpiresAt, change.Giver);
+        if (_open.TryGetValue(name, out var due) && KeepableOf(due) > 0)
+        {
+            return $"The grant '{change.Transaction}' lapses although open reservations need it.";
+        }
+
         var grant = Move(holder, change, left: -1, reserved: 0);
         var date = new[] { grant.Expiry, grant.LastReturn, _closedBefore }.Max();
         grant.LastReturn = default;
+        grant.IsRefilled = false;
         return grant.Net == 0 && grant.Expiry <= lapse.Timestamp && lapse.EffectiveAt == date
             && lapse.Transfers.SequenceEqual([new Transfer(holder, change.Giver, change.Amount)])
             ? null
@@ -256,6 +297,15 @@ internal sealed partial class AuditBooks
 
     /// <summary>An account's grants in the order of drawing.</summary>
     private IEnumerable<AuditedGrant> GrantsOf(AccountId holder) => _grants.GetValueOrDefault(holder) ?? Enumerable.Empty<AuditedGrant>();
+
+    /// <summary>Returns an amount to its grant.</summary>
+    /// <param name="reserved">-1 if the amount was reserved, and otherwise 0.</param>
+    private void Return(AccountId holder, GrantChange change, int reserved, Timestamp date)
+    {
+        var grant = Move(holder, change, left: 1, reserved);
+        grant.Returned(date);
+        grant.IsRefilled |= grant.Net > 0 && (date > grant.Expiry || (_hasEstimates && grant.Expiry <= _now));
+    }
 
     /// <summary>Adds a change's amount, times a sign for each, to the amounts of its grant.</summary>
     private AuditedGrant Move(AccountId holder, GrantChange change, int left, int reserved)

@@ -3,8 +3,8 @@ namespace Synod.Ledger;
 /// <content>Replaced reservations. A successor's entry does not show that it is one: that follows from the entry before it.</content>
 internal sealed partial class AuditBooks
 {
-    // The transaction that must come next, and what remained of the reservation that it replaces.
-    private (TransactionId Id, TransferList Remained)? _awaited;
+    // The transaction that must come next, and the reservation that it replaces.
+    private (TransactionId Id, ReplacedReservation Replaced)? _awaited;
 
     // If the current entry is a successor: the payers of its reservation, who may draw the released amounts of expired grants.
     private HashSet<AccountId>? _releasedTo;
@@ -20,10 +20,11 @@ internal sealed partial class AuditBooks
     {
         _releasedTo = null;
         _isCovered = false;
+        _predecessor = _awaited?.Replaced;
         if (_awaited is { } awaited)
         {
             _awaited = null;
-            return Succeed(entry, awaited.Id, awaited.Remained);
+            return Succeed(entry, awaited.Id, awaited.Replaced.Remained);
         }
 
         if (entry is not PendingVoided { ReplacedBy: { } successor } end || !_reserved.TryGetValue(end.Id, out var reserved))
@@ -31,7 +32,7 @@ internal sealed partial class AuditBooks
             return null;
         }
 
-        _awaited = (successor, reserved.Transfers);
+        _awaited = (successor, new ReplacedReservation(end.Id, reserved.Transfers, HadDraws: _draws.ContainsKey(end.Id)));
         return reserved.Original is null ? DueProblem(reserved.Transfers, end.Timestamp) : $"It replaces the refund '{end.Id}'.";
     }
 

@@ -21,6 +21,12 @@ internal sealed class AuditedGrant(GrantName name)
     /// <summary>The latest date of a refund or release that left it an amount, since it last lapsed or was drawn whole.</summary>
     public Timestamp LastReturn { get; set; }
 
+    /// <summary>True if its amount left came back after its expiry.</summary>
+    public bool IsRefilled { get; set; }
+
+    /// <summary>The amount left on which estimates may count.</summary>
+    public BigInteger Usable => IsRefilled ? 0 : Left;
+
     public void Returned(Timestamp date)
     {
         if (Net > 0 && date > LastReturn)
@@ -44,4 +50,9 @@ internal sealed class AuditedGrant(GrantName name)
 }
 
 /// <summary>The fields by which entries name a grant.</summary>
-internal readonly record struct GrantName(AccountId Holder, TransactionId Transaction, Timestamp OriginalExpiry, AccountId Giver);
+internal readonly record struct GrantName(AccountId Holder, TransactionId Transaction, Timestamp OriginalExpiry, AccountId Giver)
+{
+    /// <summary>The record of a draw from the grant.</summary>
+    public GrantChange Draw(int transfer, UInt128 amount) =>
+        new(transfer, GrantChangeKind.Drawn, Transaction, OriginalExpiry, Giver, new Amount(amount));
+}

@@ -24,14 +24,22 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>The setting from which on a shard's limits warn of posted amounts and of refusals.</summary>
     internal static StoreFeature PostedWarnings { get; } = new(StoreFormats.WithBudgets, "a warning of posted debits or of a refusal");
 
+    /// <summary>Reservations that draw from grants when they are posted. Without it, they draw when they are made.</summary>
+    internal static StoreFeature Estimates { get; } =
+        new(StoreFormats.WithEstimates, "a pending transaction of an account with grants") { HasFallback = true };
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.
     /// </summary>
     public static Refusal BeyondMaxFormat { get; } = new(RefusalCode.LimitReached, "The command needs a newer store format.");
 
-    /// <summary>The feature with the higher format, or the first if both have the same.</summary>
-    public static StoreFeature? Newer(StoreFeature? one, StoreFeature? other) => one is null || other?.Format > one.Format ? other : one;
+    /// <summary>True if commands follow an older rule while the format forbids it. No command is refused then.</summary>
+    public bool HasFallback { get; init; }
+
+    /// <summary>The feature with the higher format. Of equals it is the first, unless that has a fallback.</summary>
+    public static StoreFeature? Newer(StoreFeature? one, StoreFeature? other) =>
+        one is null || other?.Format > one.Format || (one.HasFallback && other?.Format == one.Format) ? other : one;
 
     /// <summary>The feature with a name that also says which shard uses it.</summary>
     public StoreFeature In(ShardKey shard) => this with { Name = $"{Name} in {shard}" };

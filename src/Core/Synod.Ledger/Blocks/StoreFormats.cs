@@ -27,6 +27,9 @@ public static class StoreFormats
     /// <summary>The first format whose programs warn of posted debits and of refusals, and give grants on a schedule.</summary>
     internal const int WithBudgets = 13;
 
+    /// <summary>The first format whose reservations draw from grants when they are posted.</summary>
+    internal const int WithEstimates = 13;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>

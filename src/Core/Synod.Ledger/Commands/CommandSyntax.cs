@@ -55,6 +55,7 @@ public static class CommandSyntax
             SetChart set => Setting.IsValid(ChartDeclaration.SettingName, set.Declaration ?? "") ? null : Setting.Rule,
             ChangeLedgerState change => change.EntryAt(default).IsValid ? null : $"It is no step: {LedgerStateChanged.Rule}.",
             ChangeShardState change => change.EntryAt(default).IsValid ? null : $"It is no step: {ShardStateChanged.Rule}.",
+            ChangeSetting { Name: EstimateSwitch.Name } => $"Only the ledger changes the setting '{EstimateSwitch.Name}'.",
             ChangeSetting change => Setting.IsValidChange(change.Name, change.Value) ? null : $"It is no setting: {Setting.Rule}.",
             _ => $"{command.GetType().Name} is not a kind of command.",
         };

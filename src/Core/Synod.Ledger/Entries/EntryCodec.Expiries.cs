@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content>Changes of expiries.</content>
+/// <content>Changes of expiries, and the amounts that expired grants keep.</content>
 public static partial class EntryCodec
 {
     private static void Write(ref ByteWriter writer, GrantExpiryChanged changed)
@@ -20,6 +20,18 @@ public static partial class EntryCodec
             writer.Name(giver.AsSpan());
         }
     }
+
+    private static void Write(ref ByteWriter writer, GrantKept kept)
+    {
+        writer.Name(kept.Id.AsSpan());
+        writer.Name(kept.Grant.Holder.AsSpan());
+        writer.Time(kept.Grant.OriginalExpiresAt);
+        writer.Name(kept.Grant.Giver.AsSpan());
+        writer.Amount(kept.Amount);
+    }
+
+    private static GrantKept ReadGrantKept(ref ByteReader reader, Timestamp time) =>
+        new(time, reader.TransactionId(), new ChangedGrant(reader.AccountId(), reader.Time(), reader.AccountId()), reader.Amount());
 
     private static GrantExpiryChanged ReadGrantExpiryChanged(ref ByteReader reader, Timestamp time)
     {

@@ -93,6 +93,9 @@ public static partial class EntryCodec
             case GrantExpiryChanged changed:
                 Write(ref writer, changed);
                 break;
+            case GrantKept kept:
+                Write(ref writer, kept);
+                break;
             case SettingChanged changed:
                 Write(ref writer, changed);
                 break;
@@ -195,6 +198,7 @@ public static partial class EntryCodec
             EntryKind.LedgerStateChanged => ReadLedgerStateChanged(ref reader, time),
             EntryKind.ShardStateChanged => ReadShardStateChanged(ref reader, time),
             EntryKind.GrantExpiryChanged => ReadGrantExpiryChanged(ref reader, time),
+            EntryKind.GrantKept => ReadGrantKept(ref reader, time),
             _ => throw reader.Fault($"there is no kind {(int)kind}"),
         };
         if (version == VersionWithAdditions)
@@ -250,6 +254,7 @@ public static partial class EntryCodec
         LedgerStateChanged => EntryKind.LedgerStateChanged,
         ShardStateChanged => EntryKind.ShardStateChanged,
         GrantExpiryChanged => EntryKind.GrantExpiryChanged,
+        GrantKept => EntryKind.GrantKept,
         _ => throw new ArgumentException($"{entry.GetType().Name} is not a kind of entry.", nameof(entry)),
     };
 
@@ -451,4 +456,6 @@ internal enum EntryKind
 
     /// <summary><see cref="Ledger.LimitWarned"/> with the share that posted debits have reached, or for a refusal.</summary>
     LimitWarnedWithCause = 43,
+
+    GrantKept = 48,
 }

@@ -127,6 +127,11 @@ public sealed partial class BlockDraft
                 return TryAppendWithoutAuthor(day) && TryStage(command, entry, release, frozen, out refusal);
             }
 
+            if (refusal is null && Overlay.EstimateRules.SwitchBefore(entry) is { } estimates)
+            {
+                return TrySwitchToEstimates(estimates) && TryStage(command, entry, release, frozen, out refusal);
+            }
+
             if (refusal is null || _isNothingDue)
             {
                 return true;
@@ -184,9 +189,10 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        var entry = Overlay.ReservationRules.EndOfDue(reservation);
+        Entry entry = Overlay.ReservationRules.EndOfDue(reservation);
         var touched = Overlay.Grants.Touched.Length;
         Overlay.Stage(entry);
+        entry = Overlay.GrantRules.WithDraws(entry);
         var companions = CompanionsOf(entry, decision: default, missing: [], frozen: null);
         var isReady = HasRoomWithLapses(entry, Metadata.None, companions)
             && (companions is null || TryPrecede(entry, Metadata.None, companions));

@@ -64,6 +64,7 @@ public sealed partial class BlockDraft
             PrepareTransaction prepare => prepare.Transfers,
             ReverseTransaction reverse => Overlay.Find(reverse.Reverses, history)?.Creation.Transfers,
             PostPending post => TransfersOfOpen(post.Id),
+            CapturePending capture => TransfersOfOpen(capture.Reservation),
             VoidPending @void => TransfersOfOpen(@void.Id),
             _ => null,
         };
@@ -101,9 +102,22 @@ public sealed partial class BlockDraft
         bool HasDueReservation(bool isDebit) => Overlay.FirstDueOf(new AccountSide(id, isDebit)) is not null;
     }
 
-    /// <summary>Lapses the due grants that a reservation is about to release to, so that their rest keeps the date of the expiry.</summary>
+    /// <summary>Lapses the due grants of a reservation's payers before it ends, so that their rest keeps the date of the expiry.</summary>
     private bool TryLapseBefore(Reservation due) =>
-        due.Draws is not { } draws || Overlay.IsSealed || draws.All(draw => TryLapseOn(due.Transfers[draw.Transfer].Debit));
+        Overlay.Grants.AreNone || Overlay.IsSealed || due.Transfers.All(transfer => TryLapseOn(transfer.Debit));
+
+    /// <summary>Appends the entry that makes the shard's reservations estimates. Returns false if the block has no room.</summary>
+    private bool TrySwitchToEstimates(SettingChanged entry)
+    {
+        StageAccepted(entry);
+        if (!TryAppendWithoutAuthor(entry))
+        {
+            return false;
+        }
+
+        NoteStagedFeature();
+        return true;
+    }
 
     /// <summary>
     /// False if an entry must wait for the next block, because the lapses that it causes might not fit into this one. An empty block takes
@@ -132,9 +146,14 @@ public sealed partial class BlockDraft
             return CountExpired(returns, refund.Transfers, transfer => transfer.Credit);
         }
 
-        return entry is ResolutionEntry end && Overlay.Pendings.TryGetOpen(end.Id, out var open) && open.Draws is { } draws
+        if (Overlay.Grants.AreNone || entry is not ResolutionEntry end || !Overlay.Pendings.TryGetOpen(end.Id, out var open))
+        {
+            return 0;
+        }
+
+        return open.Draws is { } draws
             ? CountExpired(draws, open.Transfers, transfer => transfer.Debit)
-            : 0;
+            : open.Transfers.Select(transfer => transfer.Debit).Distinct().Sum(holder => Overlay.Grants.Of(holder).ListKept().Length);
     }
 
     private int CountExpired(ValueList<GrantChange> changes, TransferList transfers, Func<Transfer, AccountId> holderOf) =>
@@ -170,8 +189,15 @@ public sealed partial class BlockDraft
         return true;
     }
 
+    /// <summary>Appends the next entry that a due grant needs: first the amount that it keeps, and then the lapse of its rest.</summary>
     private bool TryLapse(AccountId holder, Grant due)
     {
+        if (Overlay.KeepRules.KeepOf(holder, due) is { } kept)
+        {
+            StageAccepted(kept);
+            return TryAppendWithoutAuthor(kept);
+        }
+
         var entropy = Entropy
             ?? throw new InvalidOperationException($"A grant of '{holder}' is due, and the draft has no {nameof(Entropy)}.");
         Span<byte> random = stackalloc byte[16];

@@ -3,6 +3,8 @@ namespace Synod.Ledger;
 /// <summary>The messages of the refusals that concern grants. Each names the rule and the alternative.</summary>
 internal static class GrantRefusals
 {
+    public static Refusal SecondSwitch { get; } = Against("The shard's reservations are estimates already.");
+
     public static Refusal Expired(int transfer, Timestamp expiry, Timestamp time) =>
         Against($"Transfer {transfer} would expire at {expiry}, and it is {time}. Give a later expiresAt.");
 
@@ -81,6 +83,9 @@ internal static class GrantRefusals
 
     public static Refusal NoLapse(AccountId holder, Grant grant) =>
         Against($"It is not the lapse that is due for the grant '{grant.Transaction}' of '{holder}'.");
+
+    public static Refusal NoKeep(GrantKept entry) =>
+        Against($"It is not the amount that the grant '{entry.Id}' of '{entry.Grant.Holder}' keeps for open reservations.");
 
     public static Refusal NoReturn(int transfer) => Against($"Transfer {transfer} cannot return these amounts to grants.");
 

@@ -6,8 +6,10 @@ namespace Synod.Ledger;
 /// <param name="Transaction">The transaction that gave it.</param>
 /// <param name="ExpiresAt">The block time from which nothing is drawn from it.</param>
 /// <param name="Giver">The account that it debited. A lapse returns the rest to it.</param>
-/// <param name="Left">The amount that is neither spent nor reserved.</param>
-/// <param name="Reserved">The amount that pending transactions have drawn.</param>
+/// <param name="Left">The amount that is neither spent nor <paramref name="Reserved"/>.</param>
+/// <param name="Reserved">
+/// The amount that pending transactions hold. A read also counts the part that their postings would draw now.
+/// </param>
 public sealed record Grant(TransactionId Transaction, Timestamp ExpiresAt, AccountId Giver, Amount Left, Amount Reserved)
 {
     /// <summary>An account with this many grants gets no new one. Refunds may still bring back spent grants.</summary>
@@ -25,6 +27,12 @@ public sealed record Grant(TransactionId Transaction, Timestamp ExpiresAt, Accou
 
     /// <summary>The latest date after its expiry on which an amount came back; 0 for none, and whenever nothing is left.</summary>
     internal Timestamp ReturnedAt { get; init; }
+
+    /// <summary>The part of <see cref="Reserved"/> that it keeps for estimates after its expiry; null for none.</summary>
+    internal GrantKeep? Keep { get; init; }
+
+    /// <summary>False if its amount left came back after its expiry. No estimate may count on such an amount.</summary>
+    internal bool IsUsable => ReturnedAt == default;
 
     /// <summary>True if nothing of it remains, so that it leaves the state.</summary>
     internal bool IsSpent => Left.IsZero && Reserved.IsZero;
@@ -67,9 +75,33 @@ public sealed record Grant(TransactionId Transaction, Timestamp ExpiresAt, Accou
         ReturnedAt = date > ExpiresAt && date > ReturnedAt ? date : ReturnedAt,
     };
 
+    /// <summary>The expired grant after an amount has returned. It is not usable, even if the return is dated before the expiry.</summary>
+    internal Grant ReturnLate(UInt128 amount, Timestamp date)
+    {
+        var returned = Return(amount, date);
+        return amount > 0 && returned.IsUsable ? returned with { ReturnedAt = ExpiresAt } : returned;
+    }
+
+    /// <summary>The grant with another kept amount, which is part of <see cref="Reserved"/>.</summary>
+    internal Grant Keeping(GrantKeep keep) => this with
+    {
+        Reserved = new Amount(Reserved.Value - (Keep?.Amount ?? 0) + keep.Amount),
+        Keep = keep.Amount == 0 ? null : keep,
+    };
+
     /// <summary>The record of a change to it.</summary>
     internal GrantChange Change(int transfer, GrantChangeKind kind, Amount amount) =>
         new(transfer, kind, Transaction, OriginalExpiry, Giver, amount);
+}
+
+/// <summary>The amount that an expired grant keeps for the estimates that were open at its expiry.</summary>
+/// <param name="Position">The position of its <see cref="GrantKept"/> in the shard's tree.</param>
+/// <param name="Amount">The amount that it still keeps.</param>
+/// <param name="Needed">The sum of the debits that those estimates still reserve on its holder.</param>
+internal sealed record GrantKeep(ulong Position, UInt128 Amount, UInt128 Needed)
+{
+    /// <summary>True if an estimate that debits the holder was open at the expiry.</summary>
+    public bool IsFor(Reservation estimate) => estimate.MadeAt is not { } made || made < Position;
 }
 
 /// <summary>The expiry of a transfer, which makes the transfer a grant.</summary>

@@ -16,8 +16,23 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     /// <summary>True if it is posted at its expiry, instead of released.</summary>
     public bool PostsWhenDue { get; init; }
 
-    /// <summary>The remaining amounts that it has drawn from grants; null for none.</summary>
+    /// <summary>The remaining amounts that it drew from grants when it was made; null for none, and for every estimate.</summary>
     internal ValueList<GrantChange>? Draws { get; init; }
+
+    /// <summary>True if its postings draw from no grant, although the shard's reservations are estimates.</summary>
+    internal bool IsPermanentOnly { get; init; }
+
+    /// <summary>
+    /// The position of its entry, if one of its payers had kept grants then. Those are not kept for it. Otherwise null.
+    /// </summary>
+    internal ulong? MadeAt { get; init; }
+
+    /// <summary>True if it is no estimate, even in a shard that has the <see cref="EstimateSwitch"/>.</summary>
+    internal bool HoldsParticularMoney => IsPermanentOnly || Draws is not null;
+
+    /// <summary>The sum of its remaining debits of an account.</summary>
+    internal UInt128 DebitsOf(AccountId id) =>
+        Transfers.Where(transfer => transfer.Debit == id).Aggregate(UInt128.Zero, (sum, transfer) => sum + transfer.Amount.Value);
 
     /// <summary>The rest of it after a part is posted.</summary>
     /// <param name="part">The part's transfers, each with at most the remaining amount.</param>

@@ -57,6 +57,9 @@ internal sealed class MetadataChangedConverter : EntryConverter<MetadataChanged>
 internal sealed class GrantExpiryChangedConverter : EntryConverter<GrantExpiryChanged>;
 
 [RegisterConverter]
+internal sealed class GrantKeptConverter : EntryConverter<GrantKept>;
+
+[RegisterConverter]
 internal sealed class BooksClosedConverter : EntryConverter<BooksClosed>;
 
 [RegisterConverter]

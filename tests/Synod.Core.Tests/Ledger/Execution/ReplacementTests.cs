@@ -129,8 +129,9 @@ public sealed class ReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_successor_draws_only_the_released_part_of_an_expired_grant_and_the_rest_lapses_afterwards()
+    public void In_format_12_a_successor_draws_only_the_released_part_of_an_expired_grant_and_the_rest_lapses_afterwards()
     {
+        _shard.MaxFormat = 12;
         _shard.Have(Give("old", 50, until: 10), Hold("a", 30), Give("new", 5, until: 90)).Next(20, expire: false);
 
         Assert.Equal("Drawn old 30, Drawn new 5", _shard.ChangesOf(For("a", Hold("b", 40))));
@@ -141,8 +142,9 @@ public sealed class ReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_prolongation_does_not_move_the_date_of_a_later_lapse()
+    public void In_format_12_a_prolongation_does_not_move_the_date_of_a_later_lapse()
     {
+        _shard.MaxFormat = 12;
         _shard.Have(Give("old", 30, until: 10), Hold("a", 30)).Next(20).Have(For("a", Hold("b", 30)));
 
         _shard.Next(21).Have(new PostPending(Make.Id("b"), [new(12)]) { EffectiveAt = Make.At(15) });
@@ -151,8 +153,9 @@ public sealed class ReplacementTests : IDisposable
     }
 
     [Fact]
-    public void A_release_repays_a_charge_before_the_successor_draws()
+    public void In_format_12_a_release_repays_a_charge_before_the_successor_draws()
     {
+        _shard.MaxFormat = 12;
         _shard.Have(Give("g", 50, until: 90), Hold("a", 50), ChargeBack("back", "g", 20));
 
         Assert.Equal("Drawn g 30", _shard.ChangesOf(For("a", Pay("b", 50))));

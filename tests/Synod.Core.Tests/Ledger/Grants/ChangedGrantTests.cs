@@ -15,7 +15,7 @@ public sealed class ChangedGrantTests : IDisposable
         const long January = 100, March = 300, June = 600;
         Assert.Equal("K 200/0, P 100/0, = 270", _shard.Have(Owe(30), Give("P", 100, March), Give("K", 200, January)).Wallet());
         Assert.Equal("P 100/0, K 200/0, = 270", _shard.Next(50).Have(Expire("K", June)).Next(January).Wallet());
-        Assert.Equal("Drawn P 100, Drawn K 180", _shard.ChangesOf(Hold("job", 280)));
+        Assert.Equal("P 0/100, K 20/180, = 270", _shard.Have(Hold("job", 280)).Wallet());
         Assert.Equal("P 0/100, K 20/180, = 270", _shard.Next(110).Have(End("P")).Wallet());
 
         Assert.Equal("Drawn P 60", _shard.Next(120).ChangesOf(Make.PostIt("job", 60)));
@@ -133,8 +133,9 @@ public sealed class ChangedGrantTests : IDisposable
     }
 
     [Fact]
-    public void A_void_repays_the_charge_of_a_reserved_grant()
+    public void In_format_12_a_void_repays_the_charge_of_a_reserved_grant()
     {
+        _shard.MaxFormat = 12;
         _shard.Have(Give("A", 30, until: 100), Hold("job", 30), ChargeBack("dispute", "A", 20));
 
         Assert.Equal("A 0/30, = 10", _shard.Wallet());

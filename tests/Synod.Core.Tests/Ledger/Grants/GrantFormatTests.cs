@@ -27,6 +27,16 @@ public class GrantFormatTests
         Assert.Throws<ArgumentException>(() => EntryCodec.Encode(new PendingVoided(new(1), entry.Id) { Additions = entry.Additions }));
     }
 
+    [Fact]
+    public void A_kept_amount_has_the_documented_bytes()
+    {
+        var entry = new GrantKept(new(1), Make.Id("g"), new(Make.Account("a"), new(9), Make.Account("c")), new(3));
+        var bytes = Convert.FromHexString("0130" + "0000000000000001" + "0167" + "0161" + "0000000000000009" + "0163" + "0103");
+
+        Assert.Equal(bytes, EntryCodec.Encode(entry));
+        Assert.Equal(entry, EntryCodec.Decode(bytes));
+    }
+
     [Theory]
     [InlineData("0000", "are none")]
     [InlineData("0001" + "0000" + "04" + OfGrant + "0103", "of no kind")]

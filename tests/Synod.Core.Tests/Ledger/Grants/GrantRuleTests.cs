@@ -14,7 +14,7 @@ public sealed class GrantRuleTests : IDisposable
     {
         Assert.Equal("Given B 50", _shard.ChangesOf(Give("B", 50, until: 300)));
         Assert.Equal("A 30/0, B 50/0, = 180", _shard.Have(Give("A", 30, until: 100), TopUp("top-up", 100)).Wallet());
-        Assert.Equal("Drawn A 30, Drawn B 30", _shard.ChangesOf(Hold("job", 60)));
+        Assert.Equal("", _shard.ChangesOf(Hold("job", 60)));
         Assert.Equal("", _shard.Next(100).Lapses());
         Assert.Equal("A 0/30, B 20/30, = 180", _shard.Wallet());
 
@@ -128,7 +128,7 @@ public sealed class GrantRuleTests : IDisposable
         var topUp = TopUp("top-up", 7);
         Assert.IsType<Outcome.Applied>(isInColumns ? _shard.Do(Columns(topUp), 0) : _shard.Do(topUp));
 
-        var effects = _shard.Draft.Effects;
+        var effects = _shard.Draft.Effects.SkipWhile(effect => effect.Entry is GrantKept).ToArray();
         Assert.Equal(["", "Lapsed A 5", ""], effects.Select(effect => Describe(effect.Entry)));
         Assert.Equal(7, effects[^1].Accounts.Single(one => one.Id == Make.Account("ada")).Totals.Balance(NormalSide.Credit));
     }
@@ -136,6 +136,7 @@ public sealed class GrantRuleTests : IDisposable
     [Fact]
     public void A_block_of_version_2_that_leaves_a_release_to_the_next_block_is_replayed_and_audited()
     {
+        _shard.MaxFormat = 12;
         _shard.Have(Give("A", 30, until: 100), Hold("job", 30)).Next(110).HaveWithoutLapse(Make.VoidIt("job"));
 
         Assert.Equal("A 30/0, = 30", _shard.Wallet());
@@ -225,7 +226,7 @@ public sealed class GrantRuleTests : IDisposable
         Assert.Equal("A 30/0, = 30", _shard.Next(120).Wallet());
         Assert.Null(_shard.State.NextExpiry);
         Assert.Equal(RefusalCode.LedgerSealed, _shard.Refusal(Pay("pay", 1)));
-        Assert.Equal("Lapsed A 30 at 120", _shard.Have(new ChangeShardState(LedgerState.Open, 2)).Next(200).Lapses());
+        Assert.Equal("Lapsed A 30 at 100", _shard.Have(new ChangeShardState(LedgerState.Open, 2)).Next(200).Lapses());
     }
 
     [Fact]
@@ -251,11 +252,11 @@ public sealed class GrantRuleTests : IDisposable
     }
 
     [Fact]
-    public void A_scheduled_posting_spends_its_draws_after_their_expiry()
+    public void A_scheduled_posting_draws_the_amount_that_an_expired_grant_has_kept()
     {
         _shard.Have(Give("A", 30, until: 100), Hold("rent", 20) with { Pending = new PendingTerms { PostAt = Make.At(150) } }).Next(200);
 
-        Assert.Equal(["Lapsed A 10", "Drawn A 20"], _shard.Draft.Effects.Select(effect => Describe(effect.Entry)));
+        Assert.Equal(["", "Lapsed A 10", "Drawn A 20"], _shard.Draft.Effects.Select(effect => Describe(effect.Entry)));
         Assert.Equal("= 0", _shard.Wallet());
     }
 
@@ -283,11 +284,11 @@ public sealed class GrantRuleTests : IDisposable
     [Fact]
     public void A_reversal_of_a_grant_takes_only_from_that_grant()
     {
-        _shard.Have(Give("A", 30, until: 100), Give("B", 20, until: 300), TopUp("top-up", 100), Hold("job", 35));
+        _shard.Have(Give("A", 30, until: 100), Give("B", 20, until: 300), TopUp("top-up", 100), Pay("order", 35));
 
         Assert.Equal(RefusalCode.AgainstGrant, _shard.Refusal(Refund("revoke", "B", 16)));
         Assert.Equal("Drawn B 15", _shard.ChangesOf(Refund("revoke", "B", 15)));
-        Assert.Equal("A 30/0, B 5/0, = 135", _shard.Have(Make.VoidIt("job")).Wallet());
+        Assert.Equal("A 30/0, B 5/0, = 135", _shard.Have(Refund("back", "order")).Wallet());
         Assert.Equal(RefusalCode.AgainstGrant, _shard.Next(100, expire: false).Refusal(Refund("too-late", "A")));
     }
 

@@ -40,6 +40,8 @@ public class GrantWalkTests
         {
             for (var step = 0; step < 150; step++)
             {
+                // Some lives begin under the rules of format 12, in which a reservation draws when it is made.
+                _shard.MaxFormat = seed % 4 == 3 && step < 75 ? 12 : StoreFormats.Newest;
                 Step($"t{step}", Pick(Holders), (ulong)_random.Next(1, 30));
                 if (seed % 3 > 0 && _credits.Count > 0 && _random.Next(6) == 0)
                 {

@@ -12,7 +12,10 @@ public class LyingGrantTests
     private static readonly Transfer Payment = Make.Move("ada", "sales", 10);
     private static readonly Transfer Rest = Make.Move("ada", "promo", 10);
 
-    // Ada has 10 left of A, 10 reserved, and 10 spent. She also has B, and no permanent money.
+    private static readonly GrantKept Kept =
+        new(Make.At(100), Make.Id("A"), new(Make.Account("ada"), Make.At(100), Make.Account("promo")), new(10));
+
+    // Ada has spent 10 of A, and has 20 left, of which a reservation needs 10. She also has B, and no permanent money.
     private readonly TestShard _shard = Open().Have(TopUp("top-up", 5), Pay("cash", 5)).Have(
         Give("A", 30, until: 100), Give("B", 20, until: 300), Pay("order", 10), Hold("job", 10)).Next(3);
 
@@ -23,9 +26,18 @@ public class LyingGrantTests
         ["a draw at the expiry"] = Posted(100, Payment, OfA),
         ["a debit before the lapse"] = Posted(100, Payment, OfB),
         ["an early lapse"] = Lapse(99, Rest, Lapsed, date: 99),
-        ["a lapse of a part"] = Lapse(100, Rest with { Amount = new(9) }, Lapsed with { Amount = new(9) }),
+        ["a lapse of a part"] = Lapse(101, Rest with { Amount = new(9) }, Lapsed with { Amount = new(9) }),
         ["a lapse of reserved credit"] = Lapse(100, Rest with { Amount = new(20) }, Lapsed with { Amount = new(20) }),
-        ["a lapse to another account"] = Lapse(100, Payment, Lapsed),
+        ["an amount that is kept early"] = Kept with { Timestamp = Make.At(99) },
+        ["more kept than is needed"] = Kept with { Amount = new(11) },
+        ["less kept than is needed"] = Kept with { Amount = new(9) },
+        ["a second switch to estimates"] = new SettingChanged(Make.At(50), EstimateSwitch.Name, EstimateSwitch.All),
+        ["a reservation with a draw"] =
+            new TransactionReserved(Make.At(50), Make.Id("t"), new TransferList([Payment]), default, null, null)
+            {
+                Additions = new() { GrantChanges = new([OfA]) },
+            },
+        ["a lapse to another account"] = Lapse(101, Payment, Lapsed),
         ["a lapse with a late date"] = Lapse(150, Rest, Lapsed, date: 150),
         ["an expired grant"] = Posted(100, Make.Move("promo", "bob", 10), Given),
         ["a posting without its draw"] = new PendingPosted(Make.At(50), Make.Id("job"), new TransferList([Payment])),
@@ -42,14 +54,28 @@ public class LyingGrantTests
     [MemberData(nameof(Names))]
     public void Replay_and_the_auditor_refuse(string lie)
     {
+        // Otherwise every lapse would be refused because it comes before the kept amount.
+        if (Lies[lie] is { IsLapse: true, Timestamp: var time } && time >= Kept.Timestamp && lie != "a lapse of reserved credit")
+        {
+            AppendKept();
+        }
+
         Assert.NotNull(ReplayFaultOf(Lies[lie]));
         Assert.NotNull(AuditFaultOf(Lies[lie]));
     }
 
     [Fact]
     public void The_true_entries_pass_both() => Assert.All(
-        [Posted(50, Payment, OfA), Lapse(150, Rest, Lapsed), RefundOfOrder(OfA with { Kind = GrantChangeKind.Returned })],
+        new Entry[] { Posted(50, Payment, OfA), Kept, RefundOfOrder(OfA with { Kind = GrantChangeKind.Returned }) },
         entry => Assert.Equal((null, null), (ReplayFaultOf(entry), AuditFaultOf(entry))));
+
+    [Fact]
+    public void The_true_lapse_passes_both_once_the_needed_amount_is_kept()
+    {
+        AppendKept();
+
+        Assert.Equal((null, null), (ReplayFaultOf(Lapse(150, Rest, Lapsed)), AuditFaultOf(Lapse(150, Rest, Lapsed))));
+    }
 
     [Fact]
     public void Only_the_auditor_sees_that_a_refund_returns_to_the_wrong_grant_or_to_none() => Assert.All(
@@ -83,6 +109,14 @@ public class LyingGrantTests
 
     private static TransactionPosted RefundOfOrder(params GrantChange[] changes) =>
         Posted(50, Make.Move("sales", "ada", 10), changes) with { Reverses = Make.Id("order") };
+
+    private void AppendKept()
+    {
+        var draft = _shard.Next(100, expire: false).Draft;
+        Assert.Null(draft.Overlay.Stage(Kept));
+        Assert.True(draft.TryAppend(Kept, EntryCodec.Encode(Kept), Metadata.None, default, out _));
+        _shard.Commit();
+    }
 
     private string? ReplayFaultOf(Entry entry)
     {

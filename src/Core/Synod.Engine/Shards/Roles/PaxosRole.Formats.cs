@@ -58,7 +58,11 @@ internal sealed partial class PaxosRole
         }
         catch (Exception e) when (e is UpgradeIncompleteException or UnavailableException)
         {
-            LogFeatureRefused(_log, Key, feature.Name, e.Message);
+            if (!feature.HasFallback)
+            {
+                LogFeatureRefused(_log, Key, feature.Name, e.Message);
+            }
+
             return new FormatLimit(feature.Format - 1, e);
         }
     }

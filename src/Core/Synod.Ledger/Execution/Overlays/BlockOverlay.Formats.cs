@@ -9,6 +9,10 @@ internal sealed partial class BlockOverlay
     /// <summary>The newest feature that the staged entry uses; null for none.</summary>
     public StoreFeature? StagedFeature { get; private set; }
 
+    /// <summary>True if the block may use a feature.</summary>
+    public bool Allows(StoreFeature feature) =>
+        feature.Format <= MaxFormat && (Members is null || feature.Format <= StoreFormats.OfConsortiumRules);
+
     /// <summary>Notes that the staged entry uses a feature. Returns the given refusal if its format is too high, or null.</summary>
     /// <param name="feature">The feature.</param>
     /// <param name="olderRefusal">
@@ -16,7 +20,7 @@ internal sealed partial class BlockOverlay
     /// </param>
     public Refusal? Use(StoreFeature feature, Refusal olderRefusal)
     {
-        if (feature.Format > MaxFormat || (Members is not null && feature.Format > StoreFormats.OfConsortiumRules))
+        if (!Allows(feature))
         {
             return olderRefusal;
         }

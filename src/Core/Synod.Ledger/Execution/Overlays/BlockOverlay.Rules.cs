@@ -16,6 +16,8 @@ internal sealed partial class BlockOverlay
 
     public DeletionRules DeletionRules => new(this);
 
+    public EstimateRules EstimateRules => new(this);
+
     public FreezeRules FreezeRules => new(this);
 
     public FundsRules FundsRules => new(this);
@@ -23,6 +25,8 @@ internal sealed partial class BlockOverlay
     public GrantRules GrantRules => new(this);
 
     public HoldRules HoldRules => new(this);
+
+    public KeepRules KeepRules => new(this);
 
     public LimitRules LimitRules => new(this);
 

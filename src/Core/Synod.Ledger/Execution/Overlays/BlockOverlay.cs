@@ -158,6 +158,8 @@ internal sealed partial class BlockOverlay(
             LimitWarned warned => WarningRules.Stage(warned),
             SettingChanged { Name: LimitWarned.RuleSetting } => Use(StoreFeature.PostedWarnings, StoreFeature.BeyondMaxFormat),
             GrantExpiryChanged changed => GrantRules.StageExpiry(changed),
+            GrantKept kept => KeepRules.Stage(kept),
+            SettingChanged changed when EstimateSwitch.IsSetBy(changed) => EstimateRules.StageSwitch(),
             BooksClosed closed => DateRules.RefusalOf(closed),
             LedgerStateChanged changed => DeletionRules.RefusalOfStep(changed),
             ShardStateChanged changed when changed.Step <= ShardStage.Step => Refusals.Overtaken(Key.Ledger, ShardStage.Step),
@@ -182,9 +184,9 @@ internal sealed partial class BlockOverlay(
         switch (entry)
         {
             case TransactionEntry transaction:
-                Replaced = null;
                 Limits.ArePassed = false;
                 CommitTransaction(transaction, index, metadata);
+                Replaced = null;
                 Grants.Commit();
                 return Accounts.Commit();
             case ResolutionEntry resolution:
@@ -221,7 +223,7 @@ internal sealed partial class BlockOverlay(
             case MetadataChanged changed:
                 _changed[changed.Id] = new KnownChange(changed.Revision, index, metadata);
                 break;
-            case GrantExpiryChanged:
+            case GrantExpiryChanged or GrantKept:
                 Grants.Commit();
                 break;
             default:
@@ -240,6 +242,10 @@ internal sealed partial class BlockOverlay(
             case ChartSet set:
                 Chart = set.Chart;
                 Set(new Setting(Setting.OfChart, Chart.Text, index));
+                break;
+            case SettingChanged changed when EstimateSwitch.IsSetBy(changed):
+                EstimateRules.CommitSwitch(changed);
+                Set(new Setting(changed.Name, changed.Value, index));
                 break;
             case SettingChanged changed:
                 FreezeRules.CommitSetting(new Setting(changed.Name, changed.Value, index));
@@ -394,12 +400,7 @@ internal sealed partial class BlockOverlay(
         CommitNew(entry.Id, index, metadata);
         if (entry is TransactionReserved reserved)
         {
-            var postAt = reserved.Additions?.PostAt;
-            Pendings.Make(new(reserved.Id, reserved.Transfers, postAt ?? reserved.Expiry)
-            {
-                PostsWhenDue = postAt is not null,
-                Draws = reserved.Additions?.GrantChanges,
-            });
+            Pendings.Make(EstimateRules.ReservationOf(reserved, index), isRefund: reserved.Original is not null);
         }
         else if (entry is TransactionPosted { Additions.Capture: not null } part)
         {

@@ -34,6 +34,9 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
     /// <summary>The records of the staged entry.</summary>
     public ReadOnlySpan<GrantChange> Changes => CollectionsMarshal.AsSpan(_changes);
 
+    /// <summary>False once the staged entry has the most draws. A posting cannot be refused, so it then takes permanent money.</summary>
+    public bool HasRoomForDraw => _changes.Count < Grant.MaxDrawsPerTransaction;
+
     /// <summary>An account's grants after the committed entries.</summary>
     public AccountGrants Of(AccountId holder) =>
         _trial?.Holders.GetValueOrDefault(holder) ?? (_block.Holders.TryGetValue(holder, out var grants) ? grants : book.Of(holder));

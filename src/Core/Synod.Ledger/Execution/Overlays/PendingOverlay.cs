@@ -11,8 +11,26 @@ internal sealed class PendingOverlay(PendingBook pendings)
     // For each account side, the current position of the search for due reservations.
     private readonly Dictionary<(AccountSide Side, bool OnlyScheduled), IEnumerator<Reservation>> _searches = [];
 
+    // The sums of ParticularDebitsOf that the block has changed; null for none.
+    private Dictionary<AccountId, UInt128>? _particularDebits;
+
     /// <summary>The reservations that the block made, reduced or ended, in the order of first touch.</summary>
     public IReadOnlyList<PendingDraft> Touched => _touched;
+
+    /// <inheritdoc cref="PendingBook.MayHaveRefunds"/>
+    public bool MayHaveRefunds => pendings.MayHaveRefunds || _touched.Exists(draft => draft is { IsOpen: true, IsNewRefund: true });
+
+    /// <inheritdoc cref="PendingBook.ParticularDebitsOf"/>
+    public UInt128 ParticularDebitsOf(AccountId id) =>
+        _particularDebits is not null && _particularDebits.TryGetValue(id, out var sum) ? sum : pendings.ParticularDebitsOf(id);
+
+    /// <summary>All open reservations, in the order in which they were made.</summary>
+    public Reservation[] ListOpen()
+    {
+        var earlier = pendings.Numbered.OrderBy(one => one.Number).Select(one => one.Reservation.Id);
+        var made = _touched.Where(draft => draft.IsNew).Select(draft => draft.Reservation.Id);
+        return [.. earlier.Concat(made).Select(id => TryGetOpen(id, out var open) ? open : null).OfType<Reservation>()];
+    }
 
     /// <summary>Finds an open reservation, due or not.</summary>
     public bool TryGetOpen(TransactionId id, [NotNullWhen(true)] out Reservation? reservation)
@@ -58,17 +76,29 @@ internal sealed class PendingOverlay(PendingBook pendings)
 
     public void RestartSearches() => _searches.Clear();
 
-    public void Make(Reservation reservation)
+    public void Make(Reservation reservation, bool isRefund)
     {
-        var draft = new PendingDraft(reservation, isNew: true);
+        CountParticular(reservation, isOpen: true);
+        var draft = new PendingDraft(reservation, isNew: true) { IsNewRefund = isRefund };
         _drafts.Add(reservation.Id, draft);
         _touched.Add(draft);
     }
 
     /// <summary>Stores the rest of a reservation after a part of it is posted.</summary>
-    public void Reduce(Reservation left) => Touch(left).Reservation = left;
+    public void Reduce(Reservation left)
+    {
+        var draft = Touch(left.Id);
+        CountParticular(draft.Reservation, isOpen: false);
+        CountParticular(left, isOpen: true);
+        draft.Reservation = left;
+    }
 
-    public void End(Reservation reservation, ResolutionEntry entry, ulong index) => Touch(reservation).End(entry, index);
+    public void End(Reservation reservation, ResolutionEntry entry, ulong index)
+    {
+        var draft = Touch(reservation.Id);
+        CountParticular(draft.Reservation, isOpen: false);
+        draft.End(entry, index);
+    }
 
     public void MergeInto(PendingBook target)
     {
@@ -76,7 +106,7 @@ internal sealed class PendingOverlay(PendingBook pendings)
         {
             if (draft.IsNew && draft.IsOpen)
             {
-                target.Add(draft.Reservation);
+                target.Add(draft.Reservation, draft.IsNewRefund);
             }
             else if (!draft.IsNew && draft.IsOpen)
             {
@@ -89,12 +119,27 @@ internal sealed class PendingOverlay(PendingBook pendings)
         }
     }
 
-    private PendingDraft Touch(Reservation reservation)
+    private void CountParticular(Reservation reservation, bool isOpen)
     {
-        if (!_drafts.TryGetValue(reservation.Id, out var draft))
+        if (!reservation.HoldsParticularMoney)
         {
-            draft = new PendingDraft(reservation, isNew: false);
-            _drafts.Add(reservation.Id, draft);
+            return;
+        }
+
+        _particularDebits ??= [];
+        foreach (var (debit, _, amount) in reservation.Transfers)
+        {
+            _particularDebits[debit] = isOpen ? ParticularDebitsOf(debit) + amount.Value : ParticularDebitsOf(debit) - amount.Value;
+        }
+    }
+
+    private PendingDraft Touch(TransactionId id)
+    {
+        if (!_drafts.TryGetValue(id, out var draft))
+        {
+            _ = pendings.TryGet(id, out var open);
+            draft = new PendingDraft(open!, isNew: false);
+            _drafts.Add(id, draft);
             _touched.Add(draft);
         }
 
@@ -109,6 +154,9 @@ internal sealed class PendingDraft(Reservation reservation, bool isNew)
     public Reservation Reservation { get; set; } = reservation;
 
     public bool IsNew { get; } = isNew;
+
+    /// <summary>True if this block made it, as a refund.</summary>
+    public bool IsNewRefund { get; init; }
 
     public bool IsOpen => Resolution is null;
 

@@ -9,9 +9,6 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     // Set for an account that is not opened yet.
     private Account? _supposed;
 
-    // The amount reserved against it before the current entry.
-    private UInt128 _reserved;
-
     // The held amounts, and those that the current entry would add.
     private Held _held;
     private UInt128 _heldDebits;
@@ -32,13 +29,19 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     /// <summary>Its name.</summary>
     public AccountId Id => _supposed?.Id ?? accounts.IdAt(_place);
 
-    /// <summary>The amounts left of its grants after the current entry.</summary>
+    /// <summary>The amount reserved against it before the current entry.</summary>
+    public UInt128 ReservedBefore { get; private set; }
+
+    /// <summary>The amounts left of its grants after the current entry, less those that its estimates need.</summary>
     public UInt128 Granted { get; set; }
+
+    /// <summary>The same before the current entry.</summary>
+    public UInt128 GrantedBefore { get; set; }
 
     /// <summary>True if the current entry debits more than it draws from grants. It must then have the funds without them.</summary>
     public bool TakesPermanentMoney { get; set; }
 
-    /// <summary>True if the current entry draws from its grants.</summary>
+    /// <summary>True if the current entry draws from its grants, or is an estimate that they may cover.</summary>
     public bool Draws { get; set; }
 
     /// <summary>True if grants cover all debits of the current entry. The overdraft applies only to permanent money.</summary>
@@ -56,6 +59,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
         Staged = totals;
         NeedsFundsCheck = false;
         Granted = 0;
+        GrantedBefore = 0;
         TakesPermanentMoney = false;
         Draws = false;
         _place = place;
@@ -63,7 +67,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
         _held = held;
         _heldDebits = 0;
         _heldCredits = 0;
-        _reserved = terms.NormalSide == NormalSide.Credit ? totals.DebitsPending.Value : totals.CreditsPending.Value;
+        ReservedBefore = terms.NormalSide == NormalSide.Credit ? totals.DebitsPending.Value : totals.CreditsPending.Value;
     }
 
     /// <summary>Begins an entry's work on an account that is only supposed. That entry cannot be committed.</summary>
@@ -173,7 +177,7 @@ internal sealed class StagedAccount(AccountOverlay accounts)
     /// </summary>
     /// <param name="isPending">True if the entry's hold may be posted in part.</param>
     public bool MayHaveFundsWithoutReservations(bool isPending) =>
-        _reserved > 0 && WouldHaveFunds(isPending, gained: InFavour(_held), lost: 0, released: _reserved);
+        ReservedBefore > 0 && WouldHaveFunds(isPending, gained: InFavour(_held), lost: 0, released: ReservedBefore);
 
     /// <summary>The amounts that explain why the account lacks the funds for the current entry.</summary>
     /// <param name="isPending">True if the entry's hold may be posted in part.</param>

@@ -18,7 +18,7 @@ internal readonly struct DeletionRules(BlockOverlay block)
         AuthorsNamed => true,
         _ when block.ShardStage.HasEnded => false,
         ResolutionEntry end => Pendings.TryGetOpen(end.Id, out var reservation) && reservation.IsDue(Time)
-            && (block.FreezeRules.MustEnd(reservation) || end == block.ReservationRules.EndOfDue(reservation)),
+            && (block.FreezeRules.MustEnd(reservation) || block.ReservationRules.IsEndOfDue(reservation, end)),
         ChartSet => block.Key.Number > 0,
         _ => entry is HoldEnded or TransactionAborted or BooksClosed or TimePassed or BalanceStated or ClosedBalanceStated
             or SettingChanged or SignerChanged or AcceptorsChanged or ShardStateChanged,

@@ -7,8 +7,6 @@ internal readonly struct FundsRules(BlockOverlay block)
 {
     private AccountOverlay Accounts => block.Accounts;
 
-    private GrantOverlay Grants => block.Grants;
-
     /// <summary>True if an entry says that it passes overdrafts and limits.</summary>
     public static bool IsPassedBy(Entry entry) => entry.Additions?.IsPastOverdraft ?? false;
 
@@ -71,6 +69,6 @@ internal readonly struct FundsRules(BlockOverlay block)
 
     /// <summary>True if the staged entry raises an account's permanent money, and does not lower its available amount.</summary>
     /// <param name="gain">The change of its available amount. Pending income is not available, so a reservation never passes.</param>
-    private bool LowersDebt(StagedAccount account, BigInteger gain) =>
-        gain >= 0 && gain > (BigInteger)account.Granted - Grants.Of(account.Id).Left;
+    private static bool LowersDebt(StagedAccount account, BigInteger gain) =>
+        gain >= 0 && gain > (BigInteger)account.Granted - account.GrantedBefore;
 }

@@ -61,7 +61,7 @@ internal readonly struct GrantRules(BlockOverlay block)
         var holder = lapse.Transfers[0].Debit;
         var change = lapse.Additions!.GrantChanges![0];
         var grant = Grants.Find(holder, change);
-        if (!grant.IsDue(Time) || lapse != LapseOf(holder, grant, lapse.Id))
+        if (!grant.IsDue(Time) || lapse != LapseOf(holder, grant, lapse.Id) || block.KeepRules.KeepOf(holder, grant) is not null)
         {
             return GrantRefusals.NoLapse(holder, grant);
         }
@@ -81,14 +81,26 @@ internal readonly struct GrantRules(BlockOverlay block)
             return null;
         }
 
+        var isEstimate = block.EstimateRules.IsEstimate(entry);
+        var inherited = entry is TransactionPosted ? block.KeepRules.InheritedBy(entry) : null;
         for (var i = 0; i < transfers.Length; i++)
         {
             var own = listed[..CountOf(listed, i)];
             listed = listed[own.Length..];
-            if (!transfers[i].Amount.IsZero && StageTransfer(i, transfers[i], entry, own) is { } refusal)
+            if (!transfers[i].Amount.IsZero && StageTransfer(i, transfers[i], entry, own, inherited) is { } refusal)
             {
                 return refusal;
             }
+        }
+
+        if (entry is not null)
+        {
+            block.KeepRules.StageSuccession(entry);
+        }
+
+        foreach (var account in Accounts.Staged)
+        {
+            block.EstimateRules.StageCover(account, isEstimate);
         }
 
         return RefusalOfChanges(Grants.Changes) ?? CheckRoomForLapses();
@@ -129,16 +141,30 @@ internal readonly struct GrantRules(BlockOverlay block)
         return null;
     }
 
-    /// <summary>Spends a reservation's draws in order, as far as its transfers are posted. Returns it with the draws that remain.</summary>
+    /// <summary>Stages the effect on grants of a posting or of the end of a reservation.</summary>
     /// <param name="posted">The transfers that are posted; null for none.</param>
-    /// <param name="releasedAt">The date on which the other draws return to their grants; null if they stay reserved.</param>
-    public Reservation StageDraws(Reservation reservation, TransferList? posted, Timestamp? releasedAt)
+    /// <param name="end">The entry that ends it; null for a capture, after which the rest stays reserved.</param>
+    /// <returns>The reservation. After a capture it has only the draws that remain.</returns>
+    public Reservation StageDraws(Reservation reservation, TransferList? posted, ResolutionEntry? end)
     {
-        if (reservation.Draws is not { } draws)
+        if (reservation.Draws is { } draws)
         {
-            return reservation;
+            var rest = SpendDraws(reservation, draws, posted, end?.EffectiveAt);
+            return end is null ? rest : reservation;
         }
 
+        if (!Grants.AreNone && block.EstimateRules.IsEstimate(reservation))
+        {
+            block.EstimateRules.StagePosting(reservation, posted, end);
+        }
+
+        return reservation;
+    }
+
+    /// <summary>Spends the draws that a reservation made at its start, in order, as far as its transfers are posted.</summary>
+    /// <param name="releasedAt">The date on which the other draws return to their grants; null if they stay reserved.</param>
+    private Reservation SpendDraws(Reservation reservation, ValueList<GrantChange> draws, TransferList? posted, Timestamp? releasedAt)
+    {
         var kept = new List<GrantChange>();
         var transfer = -1;
         var rest = UInt128.Zero;
@@ -167,7 +193,9 @@ internal readonly struct GrantRules(BlockOverlay block)
             }
         }
 
-        return reservation with { Draws = kept.Count == 0 ? null : new ValueList<GrantChange>(kept) };
+        return kept.Count > 0
+            ? reservation with { Draws = new ValueList<GrantChange>(kept) }
+            : reservation with { Draws = null, IsPermanentOnly = block.EstimateRules.AreOn };
     }
 
     /// <summary>The refusal to close an account that holds grants, or that a lapse may still credit; null for any other.</summary>
@@ -181,7 +209,10 @@ internal readonly struct GrantRules(BlockOverlay block)
         return Grants.GivenBy(id) > 0 ? GrantRefusals.GaveGrants(id) : null;
     }
 
-    private Refusal? StageTransfer(int number, in Transfer transfer, TransactionEntry? entry, ReadOnlySpan<GrantChange> listed)
+    /// <param name="listed">The transfer's grant changes that the entry lists.</param>
+    /// <param name="inherited">The replaced estimate from whose kept grants it draws first; null for none.</param>
+    private Refusal? StageTransfer(
+        int number, in Transfer transfer, TransactionEntry? entry, ReadOnlySpan<GrantChange> listed, Reservation? inherited)
     {
         if (Grants.FirstDueOf(transfer.Debit, Time) is { } due && !MayDrawExpired(transfer.Debit))
         {
@@ -197,7 +228,7 @@ internal readonly struct GrantRules(BlockOverlay block)
             return tooNew ?? StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), FundsRules.IsPassedBy(entry));
         }
 
-        var permanent = entry is { Original: null } ? Draw(number, transfer, entry is TransactionReserved) : transfer.Amount.Value;
+        var permanent = entry is { Original: null } ? StageDebit(number, transfer, entry, inherited) : transfer.Amount.Value;
         if (block.StageAccount(transfer.Debit) is { } debit)
         {
             debit.TakesPermanentMoney |= permanent > 0;
@@ -224,6 +255,19 @@ internal readonly struct GrantRules(BlockOverlay block)
 
     /// <summary>True if the staged entry replaces a reservation of this holder, and so may draw the amounts that it released.</summary>
     private bool MayDrawExpired(AccountId holder) => block.Replaced?.Transfers.Any(released => released.Debit == holder) == true;
+
+    /// <summary>Stages the draws of a payment or a reservation. Returns the part that is sure to take permanent money.</summary>
+    private UInt128 StageDebit(int number, in Transfer transfer, TransactionEntry entry, Reservation? inherited)
+    {
+        if (block.EstimateRules.IsEstimate(entry))
+        {
+            // It draws nothing yet. EstimateRules.StageCover finds whether the grants cover it.
+            return Grants.Of(transfer.Debit).Count > 0 ? 0 : transfer.Amount.Value;
+        }
+
+        var rest = inherited is null ? transfer.Amount.Value : block.KeepRules.Draw(number, transfer, inherited);
+        return Draw(number, transfer with { Amount = new Amount(rest) }, entry is TransactionReserved);
+    }
 
     /// <summary>Takes a debit from its account's grants in order. Returns the part that they do not cover.</summary>
     private UInt128 Draw(int number, in Transfer transfer, bool reserves)
@@ -356,7 +400,8 @@ internal readonly struct GrantRules(BlockOverlay block)
             Grants.StageCharge(holder, grant, charge - repaid);
         }
 
-        return grant.Return(amount - repaid, date);
+        var isLate = grant.ExpiresAt <= Time && block.EstimateRules.AreOn;
+        return isLate ? grant.ReturnLate(amount - repaid, date) : grant.Return(amount - repaid, date);
     }
 
     private Refusal? RefusalOfParties(AccountId holderId, AccountId giverId) =>
@@ -377,7 +422,7 @@ internal readonly struct GrantRules(BlockOverlay block)
         return draws > Grant.MaxDrawsPerTransaction ? GrantRefusals.TooManyDraws(draws) : null;
     }
 
-    /// <summary>Sets the staged accounts' granted amounts, and checks that all lapses fit their totals: a lapse must not fail.</summary>
+    /// <summary>Checks that all lapses fit the totals of the staged accounts: a lapse must not fail.</summary>
     private Refusal? CheckRoomForLapses()
     {
         foreach (var account in Accounts.Staged)
@@ -385,7 +430,6 @@ internal readonly struct GrantRules(BlockOverlay block)
             var id = account.Id;
             var left = new Amount(Grants.StagedOf(id).Left);
             var given = new Amount(Grants.GivenBy(id));
-            account.Granted = left.Value;
             if (!account.FitsDebit(left))
             {
                 block.Lacking = new AccountSide(id, IsDebit: true);

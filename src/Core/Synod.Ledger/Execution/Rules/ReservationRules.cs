@@ -56,7 +56,7 @@ internal readonly struct ReservationRules(BlockOverlay block)
             block.DebitRules.StageCapture(reservation.Id, left, part);
         }
 
-        block.Ending = block.GrantRules.StageDraws(reservation, part, releasedAt: null);
+        block.Ending = block.GrantRules.StageDraws(reservation, part, end: null);
         return null;
     }
 
@@ -73,7 +73,7 @@ internal readonly struct ReservationRules(BlockOverlay block)
         }
     }
 
-    /// <summary>The entry that ends a due reservation.</summary>
+    /// <summary>The entry that ends a due reservation, without its draws.</summary>
     public ResolutionEntry EndOfDue(Reservation due)
     {
         if (due is not { PostsWhenDue: true, Expiry: { } date })
@@ -87,10 +87,13 @@ internal readonly struct ReservationRules(BlockOverlay block)
             {
                 EffectiveAt = date < Closing.Before ? Closing.Before : date,
                 Capture = Capture.OfEnd(due, due.Transfers),
-                GrantChanges = due.Draws,
             },
         };
     }
+
+    /// <summary>True if an entry is the one by which the ledger ends a due reservation. Its draws are compared after staging.</summary>
+    public bool IsEndOfDue(Reservation due, ResolutionEntry entry) =>
+        EndOfDue(due) == (entry.Additions is { } additions ? entry with { Additions = additions with { GrantChanges = null } } : entry);
 
     /// <summary>Stages the end of a reservation.</summary>
     /// <param name="posted">The transfers that it posts; null if it releases everything.</param>
@@ -128,7 +131,7 @@ internal readonly struct ReservationRules(BlockOverlay block)
             block.DebitRules.StageRelease(reservation.Id, reserved, posted);
         }
 
-        block.Ending = block.GrantRules.StageDraws(reservation, posted, entry.EffectiveAt);
+        block.Ending = block.GrantRules.StageDraws(reservation, posted, entry);
         return null;
     }
 
@@ -139,7 +142,7 @@ internal readonly struct ReservationRules(BlockOverlay block)
             return entry is PendingExpired ? null : Refusals.AlreadyExpired(entry.Id);
         }
 
-        if (entry == EndOfDue(due))
+        if (IsEndOfDue(due, entry))
         {
             return null;
         }

@@ -15,8 +15,9 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
     // The place of Next. The grants before it are reserved in full.
     private readonly int _next;
+    private readonly Sums _sums;
 
-    private AccountGrants(ImmutableList<Grant> grants, int next, UInt128 left, int changedCount)
+    private AccountGrants(ImmutableList<Grant> grants, int next, Sums sums, int changedCount)
     {
         for (; next < grants.Count; next++)
         {
@@ -29,11 +30,11 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
         _grants = grants;
         _next = next;
-        Left = left;
+        _sums = sums;
         ChangedCount = changedCount;
     }
 
-    public static AccountGrants None { get; } = new([], 0, 0, 0);
+    public static AccountGrants None { get; } = new([], 0, default, 0);
 
     public int Count => _grants.Count;
 
@@ -41,7 +42,13 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
     public Grant? Next { get; }
 
     /// <summary>The sum of the amounts left.</summary>
-    public UInt128 Left { get; }
+    public UInt128 Left => _sums.Left;
+
+    /// <summary>The sum of the amounts that expired grants keep for estimates.</summary>
+    public UInt128 Kept => _sums.Kept;
+
+    /// <summary>The first grant with an amount left that estimates may draw; null for none.</summary>
+    public Grant? NextUsable => Next is { IsUsable: false } ? _grants.Find(grant => grant is { IsUsable: true, Left.IsZero: false }) : Next;
 
     /// <summary>How many have another expiry than they were given with.</summary>
     public int ChangedCount { get; }
@@ -70,6 +77,38 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
         }
     }
 
+    /// <summary>The grants that keep an amount, in the order in which they began to.</summary>
+    public Grant[] ListKept() => _sums.KeptCount == 0
+        ? []
+        : [.. _grants.Where(grant => grant.Keep is not null).Take(_sums.KeptCount).OrderBy(grant => grant.Keep!.Position)];
+
+    /// <summary>The part of the account's estimates for which no grant is kept.</summary>
+    /// <param name="estimated">The sum of the estimates.</param>
+    public UInt128 ClaimOf(UInt128 estimated) => estimated - UInt128.Min(estimated, Kept);
+
+    /// <summary>The part of the account's estimates that permanent money must cover.</summary>
+    /// <param name="estimated">The sum of the estimates.</param>
+    public UInt128 UncoveredOf(UInt128 estimated) => ClaimOf(estimated) - UInt128.Min(ClaimOf(estimated), _sums.Usable);
+
+    /// <summary>The part of <see cref="Left"/> that the account's estimates do not need.</summary>
+    /// <param name="estimated">The sum of the estimates.</param>
+    public UInt128 SpareBeside(UInt128 estimated) => Left - UInt128.Min(ClaimOf(estimated), _sums.Usable);
+
+    /// <summary>The grants as reads show them: the amounts that the estimates would draw now count as reserved.</summary>
+    /// <param name="estimated">The sum of the estimates.</param>
+    public IEnumerable<Grant> ShownBeside(UInt128 estimated)
+    {
+        var rest = ClaimOf(estimated);
+        foreach (var grant in _grants)
+        {
+            var claimed = grant.IsUsable ? UInt128.Min(rest, grant.Left.Value) : 0;
+            rest -= claimed;
+            yield return claimed == 0 && grant.Keep is null
+                ? grant
+                : grant with { Left = new(grant.Left.Value - claimed), Reserved = new(grant.Reserved.Value + claimed), Keep = null };
+        }
+    }
+
     /// <summary>Sets the state of a grant whose expiry stays. A spent grant leaves.</summary>
     /// <param name="grant">The new state.</param>
     /// <param name="before">The state that it replaces; null if the account lacks the grant.</param>
@@ -87,8 +126,8 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
         };
         var added = grants.Count - Count;
         var next = place < _next && grant.Left.IsZero ? _next + added : Math.Min(place, _next);
-        var left = Left - (before?.Left.Value ?? UInt128.Zero) + grant.Left.Value;
-        return new AccountGrants(grants, next, left, grant.OriginalExpiresAt is null ? ChangedCount : ChangedCount + added);
+        var sums = _sums.Replace(Sums.Of(before), Sums.Of(grant));
+        return new AccountGrants(grants, next, sums, grant.OriginalExpiresAt is null ? ChangedCount : ChangedCount + added);
     }
 
     public IEnumerator<Grant> GetEnumerator() => _grants.GetEnumerator();
@@ -97,4 +136,15 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
     // Nearly every change concerns the next grant, which needs no search.
     private int PlaceOf(Grant grant) => Next?.CompareOrder(grant) == 0 ? _next : _grants.BinarySearch(grant, Order);
+
+    private readonly record struct Sums(UInt128 Left, UInt128 Usable, UInt128 Kept, int KeptCount)
+    {
+        public static Sums Of(Grant? grant) => grant is null
+            ? default
+            : new(grant.Left.Value, grant.IsUsable ? grant.Left.Value : 0, grant.Keep?.Amount ?? 0, grant.Keep is null ? 0 : 1);
+
+        public Sums Replace(Sums before, Sums after) => new(
+            Left - before.Left + after.Left, Usable - before.Usable + after.Usable, Kept - before.Kept + after.Kept,
+            KeptCount - before.KeptCount + after.KeptCount);
+    }
 }

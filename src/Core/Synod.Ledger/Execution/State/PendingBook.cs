@@ -14,7 +14,11 @@ internal sealed class PendingBook
     private readonly SortedDictionary<Timestamp, int> _expiries = [];
     private LinkedLists<Timestamp> _byExpiry;
 
+    // For each account, the debits of the reservations that hold particular money. Few reservations do.
+    private readonly Dictionary<AccountId, UInt128> _particularDebits = [];
+
     private ulong _nextNumber;
+    private int _possibleRefunds;
 
     public PendingBook() => _byExpiry = new LinkedLists<Timestamp>(_expiries);
 
@@ -23,6 +27,11 @@ internal sealed class PendingBook
 
     /// <summary>Their part of the <see cref="StateSize"/>.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>
+    /// False if no reservation is a refund. A snapshot does not say, so the value differs between processes. Only a leader may act on it.
+    /// </summary>
+    public bool MayHaveRefunds => _possibleRefunds > 0;
 
     public Timestamp? NextExpiry => NextExpiryAfter(default);
 
@@ -49,6 +58,9 @@ internal sealed class PendingBook
 
     /// <summary>The reservations on a side of an account, in the order of reservation.</summary>
     public IEnumerable<Reservation> Of(AccountSide side) => _byAccount.Of(side).Select(At);
+
+    /// <summary>The debits of an account by the reservations that <see cref="Reservation.HoldsParticularMoney"/>.</summary>
+    public UInt128 ParticularDebitsOf(AccountId id) => _particularDebits.GetValueOrDefault(id);
 
     public bool TryGet(TransactionId id, [NotNullWhen(true)] out Reservation? reservation)
     {
@@ -80,9 +92,11 @@ internal sealed class PendingBook
         }
     }
 
-    public void Add(Reservation reservation)
+    public void Add(Reservation reservation, bool mayBeRefund = true)
     {
-        var row = _rows.Add(new Row { Reservation = reservation, Number = _nextNumber++ });
+        var row = _rows.Add(new Row { Reservation = reservation, Number = _nextNumber++, MayBeRefund = mayBeRefund });
+        _possibleRefunds += mayBeRefund ? 1 : 0;
+        CountParticular(reservation, isOpen: true);
         _byId.Add(reservation.Id, row);
         Bytes += StateSize.BytesOf(reservation);
         _rows[row].InAccounts = _byAccount.Add(row, reservation.Transfers);
@@ -97,6 +111,8 @@ internal sealed class PendingBook
     {
         ref var row = ref _rows[_byId[left.Id]];
         Bytes += StateSize.BytesOf(left) - StateSize.BytesOf(row.Reservation);
+        CountParticular(row.Reservation, isOpen: false);
+        CountParticular(left, isOpen: true);
         row.Reservation = left;
     }
 
@@ -109,6 +125,8 @@ internal sealed class PendingBook
 
         var removed = _rows[row];
         _rows.Remove(row);
+        _possibleRefunds -= removed.MayBeRefund ? 1 : 0;
+        CountParticular(removed.Reservation, isOpen: false);
         Bytes -= StateSize.BytesOf(removed.Reservation);
         _byAccount.Remove(removed.InAccounts, removed.Reservation.Transfers);
         if (removed is { IsHeldBack: false, Reservation.Expiry: { } expiry })
@@ -133,14 +151,38 @@ internal sealed class PendingBook
         _expiries.Clear();
         _byExpiry = new LinkedLists<Timestamp>(_expiries);
         Bytes = 0;
+        _possibleRefunds = 0;
+        _particularDebits.Clear();
+        _particularDebits.TrimExcess();
         foreach (var row in open)
         {
-            Add(row.Reservation);
+            Add(row.Reservation, row.MayBeRefund);
             HoldBack(row.Reservation.Id, row.IsHeldBack);
         }
     }
 
     private Reservation At(int row) => _rows[row].Reservation;
+
+    private void CountParticular(Reservation reservation, bool isOpen)
+    {
+        if (!reservation.HoldsParticularMoney)
+        {
+            return;
+        }
+
+        foreach (var (debit, _, amount) in reservation.Transfers)
+        {
+            var sum = isOpen ? ParticularDebitsOf(debit) + amount.Value : ParticularDebitsOf(debit) - amount.Value;
+            if (sum == 0)
+            {
+                _particularDebits.Remove(debit);
+            }
+            else
+            {
+                _particularDebits[debit] = sum;
+            }
+        }
+    }
 
     private struct Row
     {
@@ -155,6 +197,8 @@ internal sealed class PendingBook
 
         // True if it is in no list by expiry.
         public bool IsHeldBack;
+
+        public bool MayBeRefund;
     }
 }
 

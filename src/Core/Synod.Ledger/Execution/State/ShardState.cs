@@ -264,13 +264,20 @@ public sealed class ShardState
     /// <summary>True if a freeze keeps a scheduled reservation from being posted. <see cref="NextExpiry"/> ignores it meanwhile.</summary>
     public bool HoldsBack(Reservation reservation) => reservation.IsHeldBack(IsFrozen);
 
-    /// <summary>An account's grants in the order of drawing. An expired one is listed until it lapses. The list never changes.</summary>
-    public IReadOnlyList<Grant> GrantsOf(AccountId id) => GrantBook.AreNone ? [] : GrantBook.Of(id).ToArray();
+    /// <summary>
+    /// An account's grants in the order of drawing. An expired one is listed until it lapses. The amounts that the account's reservations
+    /// would draw now count as reserved. The list never changes.
+    /// </summary>
+    public IReadOnlyList<Grant> GrantsOf(AccountId id) => GrantBook.Of(id) is { Count: > 0 } grants
+        ? grants.ShownBeside(EstimatedOf(id)).ToArray()
+        : [];
 
     /// <summary>An account's grants of one expiry that have an amount left, in the order of drawing.</summary>
-    public IEnumerable<Grant> GrantsLeftAt(AccountId id, Timestamp expiry) => GrantBook.Of(id).LeftAt(expiry);
+    public IEnumerable<Grant> GrantsLeftAt(AccountId id, Timestamp expiry) => EstimatedOf(id) == 0
+        ? GrantBook.Of(id).LeftAt(expiry)
+        : GrantsOf(id).Where(grant => grant.ExpiresAt == expiry && !grant.Left.IsZero);
 
-    /// <summary>Each expiry and account that has <see cref="GrantsLeftAt"/>, in that order, from the given pair on.</summary>
+    /// <summary>Each expiry and account that may have <see cref="GrantsLeftAt"/>, in that order, from the given pair on.</summary>
     public IEnumerable<(Timestamp Expiry, AccountId Holder)> GrantHoldersFrom(Timestamp expiry, AccountId holder) =>
         GrantBook.ByExpiryFrom(new DueHolder(expiry, holder)).Select(due => (due.Expiry, due.Holder));
 
@@ -423,6 +430,10 @@ public sealed class ShardState
             PendingBook.HoldBack(reservation.Id, HoldsBack(reservation));
         }
     }
+
+    private UInt128 EstimatedOf(AccountId holder) => EstimateSwitch.IsOn(SettingBook) && TryGetAccount(holder, out var account)
+        ? account.Totals.DebitsPending.Value - PendingBook.ParticularDebitsOf(holder)
+        : 0;
 
     private bool IsFrozen(AccountSide side) =>
         AccountBook.TryGet(side.Account, out var account) ? side.IsFrozenIn(account) : FreezeNote.Freezes(SettingBook.FreezeNotes, side);

@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <content>The additions of versions 10 and 11: grants, the draws of reservations, and notes.</content>
+/// <content>The additions of versions 10, 11 and 15: grants, the draws of reservations, notes, and kept amounts.</content>
 public static partial class SnapshotCodec
 {
     private static void WriteDraws(ref ByteWriter writer, ValueList<GrantChange>? draws)
@@ -26,6 +26,11 @@ public static partial class SnapshotCodec
                 {
                     writer.Time(grant.OriginalExpiry);
                 }
+
+                if (version >= OfFormat13)
+                {
+                    WriteKeep(ref writer, grant.Keep);
+                }
             }
         }
 
@@ -37,6 +42,23 @@ public static partial class SnapshotCodec
                 StateDigest.WriteNote(ref writer, key, note);
             }
         }
+    }
+
+    private static void WriteKeep(ref ByteWriter writer, GrantKeep? keep)
+    {
+        writer.Flag(keep is not null);
+        if (keep is not null)
+        {
+            StateDigest.WriteKeep(ref writer, keep);
+        }
+    }
+
+    private static GrantKeep ReadKeep(ref ByteReader reader, Grant grant)
+    {
+        var keep = new GrantKeep(reader.U64(), reader.Amount().Value, reader.Amount().Value);
+        return keep.Amount > 0 && keep.Amount <= keep.Needed && keep.Amount <= grant.Reserved.Value
+            ? keep
+            : throw reader.Fault($"the grant '{grant.Transaction}' keeps nothing, or more than is needed or reserved");
     }
 
     private static void ReadGrants(ref ByteReader reader, ShardState state, byte version)
@@ -85,6 +107,11 @@ public static partial class SnapshotCodec
             if (version >= WithNotes)
             {
                 grant = (grant with { ExpiresAt = reader.Time() }).ExpiringAt(grant.ExpiresAt);
+            }
+
+            if (version >= OfFormat13 && reader.Flag())
+            {
+                grant = grant with { Keep = ReadKeep(ref reader, grant) };
             }
 
             if (grant.IsSpent || state.PlaceOf(grant.Giver) < 0 || last?.CompareOrder(grant) >= 0)
@@ -142,7 +169,8 @@ public static partial class SnapshotCodec
         {
             foreach (var grant in grants.Where(grant => !grant.Reserved.IsZero))
             {
-                if (!drawn.Remove(GrantKey.Of(holder, grant), out var sum) || sum != grant.Reserved.Value)
+                _ = drawn.Remove(GrantKey.Of(holder, grant), out var sum);
+                if (sum + (grant.Keep?.Amount ?? 0) != grant.Reserved.Value)
                 {
                     return false;
                 }

@@ -170,7 +170,7 @@ public static partial class SnapshotCodec
     // The versions above 9 are valid only for a state that needs them. A reader drops any other, and replays the whole chain.
     private static byte VersionOf(StateCopy state)
     {
-        if (state.HasWarningState)
+        if (state.HasWarningState || state.HasEstimateState)
         {
             return OfFormat13;
         }
@@ -234,6 +234,12 @@ public static partial class SnapshotCodec
             if (version >= WithGrants)
             {
                 WriteDraws(ref writer, reservation.Draws);
+            }
+
+            if (version >= OfFormat13)
+            {
+                writer.Flag(reservation.IsPermanentOnly);
+                writer.EarlierEntry(reservation.MadeAt);
             }
         }
     }
@@ -341,6 +347,8 @@ public static partial class SnapshotCodec
                 PostsWhenDue = posts,
                 LastCapture = version >= WithChanges ? reader.EarlierEntry() : null,
                 Draws = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null,
+                IsPermanentOnly = version >= OfFormat13 && reader.Flag(),
+                MadeAt = version >= OfFormat13 ? reader.EarlierEntry() : null,
             };
             if (state.PendingBook.TryGet(id, out _))
             {

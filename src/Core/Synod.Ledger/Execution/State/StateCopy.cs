@@ -75,6 +75,10 @@ public sealed class StateCopy
     /// <summary>True if a grant has another expiry than it was given with.</summary>
     internal bool HasChangedGrants => Array.Exists(_grants, holder => holder.Value.ChangedCount > 0);
 
+    /// <summary>True if a grant keeps an amount, or a reservation has a value that only a shard with estimates sets.</summary>
+    internal bool HasEstimateState => Array.Exists(_grants, holder => holder.Value.Kept > 0)
+        || Array.Exists(_pendings, pending => pending.Reservation is { IsPermanentOnly: true } or { MadeAt: not null });
+
     internal IReadOnlyList<(LedgerCreated Entry, ulong Position)> Ledgers { get; }
 
     internal IReadOnlyList<Hold> Holds { get; }

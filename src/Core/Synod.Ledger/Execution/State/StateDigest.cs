@@ -14,6 +14,7 @@ internal static class StateDigest
     private const byte StatusTag = 0x53;
     private const byte GrantTag = 0x47;
     private const byte OriginalExpiryTag = 0x4F;
+    private const byte KeepTag = 0x4B;
     private const byte NoteTag = 0x4E;
     private const byte LimitTag = 0x4C;
     private const byte ExtendedLimitTag = 0x58;
@@ -99,6 +100,14 @@ internal static class StateDigest
         writer.Amount(grant.Left);
         writer.Amount(grant.Reserved);
         writer.Time(grant.ReturnedAt);
+    }
+
+    /// <summary>Writes the amount that a grant keeps, as digests and snapshots have it.</summary>
+    public static void WriteKeep(ref ByteWriter writer, GrantKeep keep)
+    {
+        writer.U64(keep.Position);
+        writer.Amount(new Amount(keep.Amount));
+        writer.Amount(new Amount(keep.Needed));
     }
 
     /// <summary>Writes the note of a grant, as digests and snapshots have it.</summary>
@@ -197,6 +206,12 @@ internal static class StateDigest
             {
                 writer.U8(OriginalExpiryTag);
                 writer.Time(original);
+            }
+
+            if (grant.Keep is { } keep)
+            {
+                writer.U8(KeepTag);
+                WriteKeep(ref writer, keep);
             }
         }
 
