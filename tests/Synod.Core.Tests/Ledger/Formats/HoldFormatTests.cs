@@ -76,7 +76,7 @@ public class HoldFormatTests
     }
 
     [Theory]
-    [InlineData("version 15", 0, "0f", "version 15")]
+    [InlineData("version 16", 0, "10", "version 16")]
     [InlineData("none in the list", -HoldBytes, "0000000000000000", "its list of holds is empty")]
     [InlineData("the same position twice", -HoldBytes + 8 + FirstHold + 4, "0000000000000005", "out of order")]
     [InlineData("a position behind the tree", -HoldBytes + 8 + FirstHold + 4, "000000000000000b", "out of order")]
