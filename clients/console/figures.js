@@ -2,8 +2,10 @@
 // The amounts that an order has charged, refunded and still reserves. Every heading, tag and action takes them from here.
 
 import { h } from './dom.js';
-import { isCorrecting, isRefund } from './links.js';
-import { isLapse, movesOf, netDebits, paidBy, payersOf, remainingOf, reservedBy, reversed, total, totals } from './payment.js';
+import { canBeLinked, isCorrecting, isRefund, orderCorrectedBy } from './links.js';
+import {
+  byPair, isGrant, isLapse, movesOf, netDebits, paidBy, payersOf, remainingOf, reservedBy, reversed, total, totals,
+} from './payment.js';
 
 /**
  * The payers have paid `charged` less `refunded`.
@@ -61,7 +63,7 @@ export function lineageOf(history, member) {
 
   /** @param {Api.Transaction} one */
   const parentOf = ({ id, reverses, partOf, metadata }) =>
-    byId.get(reverses ?? partOf ?? (corrections.some(one => one.id === id) ? metadata?.corrects ?? '' : ''));
+    byId.get(reverses ?? partOf ?? orderCorrectedBy(id) ?? (corrections.some(one => one.id === id) ? metadata?.corrects ?? '' : ''));
   const lineage = [member];
 
   // A service that lies could name a cycle.
@@ -101,8 +103,41 @@ export const hasRest = one => postedBy(one).length > 0 && one.reversedBy === nul
 export const refundablesOf = scope =>
   [...scope.captures, ...scope.steps, ...scope.corrections, ...scope.reversals.filter(one => !isUndoing(scope, one))].filter(hasRest);
 
-/** @type {(history: OrderHistory, original: Api.Transaction) => Api.Transaction | undefined} */
+/**
+ * The transaction that has taken the place of a reversed one, and names it in its metadata.
+ * @type {(history: OrderHistory, original: Api.Transaction) => Api.Transaction | undefined}
+ */
 export const correctionOf = ({ corrections }, { id }) => corrections.find(one => one.metadata?.corrects === id);
+
+/**
+ * What the order of a transaction has charged, as a correction needs it. Null if it cannot be corrected.
+ * @type {(history: OrderHistory, member: Api.Transaction) => Price | null}
+ */
+export function priceOf(history, member) {
+  const { steps, captures, corrections, reversals, isComplete } = history;
+
+  // To the ledger, a replacement that only its metadata links is an order of its own.
+  const replacement = lineageOf(history, member).find(({ id }) => !orderCorrectedBy(id) && corrections.some(one => one.id === id));
+  const own = replacement ? [replacement] : [...steps, ...captures];
+  const [order, newest] = [own[0], replacement ?? steps[steps.length - 1]];
+  const linked = [...corrections, ...reversals].filter(one => orderCorrectedBy(one.id) === order.id);
+  const charges = [...own, ...linked.filter(one => !one.reverses)];
+  if (!isComplete || member.reverses || order.reverses || newest.status === 'pending' || !canBeLinked(order.id) || !charges.some(hasRest)
+    || own.some(one => isGrant(one) || correctionOf(history, one))) {
+    return null;
+  }
+
+  /** @param {Api.Transaction[]} originals */
+  const reversalsOf = originals => reversals.filter(one => originals.some(({ id }) => id === one.reverses));
+  const lowering = reversalsOf(charges).filter(one => isCorrecting(one.id));
+  const undone = reversalsOf(lowering.filter(one => linked.includes(one))).flatMap(postedBy);
+  const less = reversed(lowering.flatMap(postedBy)).map(one => ({ ...one, amount: `-${one.amount}` }));
+  return {
+    order, reference: newest.reference, revision: linked.length, moves: byPair([...charges.flatMap(postedBy), ...undone, ...less]),
+    lowered: reversed(lowering.filter(one => !linked.includes(one)).flatMap(postedBy)),
+    amendments: [...corrections, ...reversals].map(one => one.id),
+  };
+}
 
 /**
  * The amount and the status with which a page or a row shows a transaction.
@@ -127,11 +162,11 @@ export function headlineOf(history, shown) {
   }
 
   const amount = [totals(figures.charged), scope.captures.length > 0 && [' ', h('span.unit', 'in all')]];
-  return { amount, status: statusOf(figures, shown) };
+  return { amount, status: statusOf(figures, scope, shown) };
 }
 
-/** @type {(figures: Figures, shown: Api.Transaction) => string} */
-function statusOf({ charged, refunded, refunding, word }, shown) {
+/** @type {(figures: Figures, scope: OrderHistory, shown: Api.Transaction) => string} */
+function statusOf({ charged, refunded, refunding, word }, { corrections, reversals }, shown) {
   if (movesMoney(refunded)) {
     const isWhole = payersOf(charged).every(payer => paidBy([payer], [...charged, ...refunded]) <= 0n);
     return `${shown.reverses ? 'undone' : word}${isWhole ? '' : ' in part'}`;
@@ -141,5 +176,6 @@ function statusOf({ charged, refunded, refunding, word }, shown) {
     return 'refund pending';
   }
 
-  return shown.reversals.some(isCorrecting) ? 'corrected' : 'posted';
+  const isCorrected = shown.reversals.some(isCorrecting) || [...corrections, ...reversals].some(one => orderCorrectedBy(one.id));
+  return isCorrected ? 'corrected' : 'posted';
 }

@@ -4,8 +4,7 @@
 import { fact, h } from './dom.js';
 import { amount, dateAndTime } from './format.js';
 import { toTransaction } from './links.js';
-import { accountsOf } from './lookup.js';
-import { isGrant, sum } from './payment.js';
+import { sum } from './payment.js';
 import { table } from './table.js';
 
 const SOON_DAYS = 30;
@@ -42,28 +41,6 @@ export function grants({ ledger, rights }, { id, grants: all, asset, available }
       ...actions,
     ], all),
     h('p.quiet.small', 'Payments spend these grants first, from the top. At its expiry, the rest of a grant returns to the giver.'));
-}
-
-/**
- * False if a correction could turn a grant into permanent money, or charge permanent money for what a grant has paid. The latter happens
- * if the reversal returns to an expired grant, and lapses. A spent grant may have been ended, which no read shows.
- * @param {string} ledger
- * @param {Api.Transaction} transaction
- */
-export async function keepsGrants(ledger, transaction) {
-  const { grantChanges: own, resolution, transfers, reverses } = transaction;
-  const draws = (resolution ? resolution.grantChanges : own) ?? [];
-  if (draws.length === 0) {
-    return true;
-  }
-
-  if (isGrant(transaction) || reverses) {
-    return false;
-  }
-
-  const accounts = await accountsOf(ledger, draws.map(draw => transfers[draw.transfer].debit));
-  return draws.every(draw => accounts.get(transfers[draw.transfer].debit)?.grants?.some(grant =>
-    grant.transaction === draw.transaction && (grant.originalExpiresAt ?? grant.expiresAt) === draw.expiresAt && !isExpired(grant)));
 }
 
 /**

@@ -2,13 +2,17 @@
 // Reads all transactions of an order, beginning at any one of them.
 
 import { ask, path, withQuery } from './api.js';
-import { isRefund } from './links.js';
+import { canBeLinked, correctionId, isRefund, orderCorrectedBy, settledBy, settlementOf } from './links.js';
 import { allTransactions, transactionsOf } from './lookup.js';
 import { wasReserved } from './payment.js';
 
 // An order's steps come from one list if they share a reference, and otherwise one by one.
 const MOST_LISTED_STEPS = 1000;
 const MOST_FOLLOWED_STEPS = 50;
+
+// Corrections are numbered from 1, and most orders have none.
+const CORRECTIONS_AT_ONCE = 4;
+const MOST_CORRECTIONS = 100;
 
 /** @type {(ledger: string, id: string, signal?: AbortSignal) => Promise<Api.Transaction>} */
 export const readTransaction = (ledger, id, signal) => ask(path(ledger, 'transactions', id), signal);
@@ -21,12 +25,34 @@ export const readTransaction = (ledger, id, signal) => ask(path(ledger, 'transac
  */
 export async function readHistory(ledger, member, signal) {
   const { steps, isComplete } = await stepsAround(ledger, await stepOf(ledger, member, signal), signal);
+  steps.push(...await lateSettlementOf(ledger, steps[steps.length - 1]));
   const captures = (await Promise.all(steps.filter(wasReserved).map(one => capturesOf(ledger, one, signal)))).flat();
   return { steps, captures, ...await amendmentsOf(ledger, [...steps, ...captures]), isComplete };
 }
 
 /** @type {(ledger: string, reservation: Api.Transaction, signal?: AbortSignal) => Promise<Api.Transaction[]>} Oldest first. */
 export const capturesOf = async (ledger, { id }, signal) => (await allTransactions(ledger, { partOf: id }, Infinity, signal)).reverse();
+
+/** @type {(ledger: string, newest: Api.Transaction) => Promise<Api.Transaction[]>} The settlement after a timeout, if there is one. */
+const lateSettlementOf = async (ledger, { id, status }) =>
+  status === 'expired' && canBeLinked(id) ? [...(await transactionsOf(ledger, [settlementOf(id)])).values()] : [];
+
+/** @type {(ledger: string, order: Api.Transaction) => Promise<Api.Transaction[]>} The corrections that name it in their ids. */
+async function linkedCorrectionsOf(ledger, { id, status, reverses }) {
+  /** @type {Api.Transaction[]} */
+  const found = [];
+  if (status === 'pending' || reverses || !canBeLinked(id)) {
+    return found;
+  }
+
+  for (let asked = 0; found.length === asked && asked < MOST_CORRECTIONS; asked += CORRECTIONS_AT_ONCE) {
+    const ids = Array.from({ length: CORRECTIONS_AT_ONCE }, (_, i) => correctionId(id, asked + i + 1));
+    const existing = await transactionsOf(ledger, ids);
+    found.push(...ids.flatMap(one => existing.get(one) ?? []));
+  }
+
+  return found;
+}
 
 /**
  * The step from which a transaction descends.
@@ -40,7 +66,7 @@ async function stepOf(ledger, member, signal) {
   let step = member;
   while (!seen.has(step.id)) {
     seen.add(step.id);
-    const parent = step.reverses ?? step.partOf;
+    const parent = step.reverses ?? step.partOf ?? settledBy(step.id) ?? orderCorrectedBy(step.id);
     step = parent ? await readTransaction(ledger, parent, signal) : await correctedBy(ledger, step) ?? step;
   }
 
@@ -59,7 +85,8 @@ async function correctedBy(ledger, { metadata }) {
 }
 
 /** @param {Api.Transaction} transaction */
-const mayBeCorrected = ({ reverses, reversals }) => reverses === null && !reversals.every(isRefund);
+const mayBeCorrected = ({ reverses, reversals }) =>
+  reverses === null && reversals.some(id => !isRefund(id) && !orderCorrectedBy(id));
 
 /**
  * A step with its predecessors and successors, oldest first.
@@ -118,7 +145,7 @@ async function replacedInBlock(ledger, { id, shard, height }, signal) {
 /**
  * The reversals and corrections of some transactions, and theirs in turn.
  * @param {string} ledger
- * @param {Api.Transaction[]} originals
+ * @param {Api.Transaction[]} originals The order's first step comes first.
  */
 async function amendmentsOf(ledger, originals) {
   const known = new Set(originals.map(one => one.id));
@@ -128,6 +155,8 @@ async function amendmentsOf(ledger, originals) {
     const ids = newest.flatMap(one => one.reversals).filter(id => !known.has(id));
     const [found, ...listed] = await Promise.all([
       transactionsOf(ledger, ids),
+      ...newest.filter(one => one === originals[0] || (one.metadata?.corrects && !orderCorrectedBy(one.id)))
+        .map(one => linkedCorrectionsOf(ledger, one)),
       ...newest.filter(mayBeCorrected).map(one => allTransactions(ledger, { 'metadata.corrects': one.id })),
     ]);
     const reversals = ids.flatMap(id => found.get(id) ?? []);

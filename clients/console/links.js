@@ -19,15 +19,31 @@ export const toAccount = (ledger, id, dates = {}) => h('a', { href: withQuery(pa
  */
 export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transactions', id) }, id);
 
-/** @param {string} reversal Its id. Corrections and undone imports give their reversals these endings, and are no refunds. */
-export const isRefund = reversal => !/\/(reversal|undo)$/.test(reversal);
+/** @param {string} id The ledger puts an id into those of its settlement and its corrections, so it must leave room. */
+export const canBeLinked = id => id.length <= 107;
 
-/** @param {string} reversal Its id. */
-export const isCorrecting = reversal => reversal.endsWith('/reversal');
+/** @param {string} reservation Its id. */
+export const settlementOf = reservation => `synod:settlement:${reservation}`;
+
+/** @type {(order: string, number: number) => string} */
+export const correctionId = (order, number) => `synod:correction:${number}:${order}`;
+
+/** @param {string} id The id of the reservation that this transaction settles, if any. */
+export const settledBy = id => /^synod:settlement:(.+)$/.exec(id)?.[1];
+
+/** @param {string} id The id of the first transaction of the order that this one corrects, if any. */
+export const orderCorrectedBy = id => /^synod:correction:\d+:(.+)$/.exec(id)?.[1];
+
+/** @param {string} reversal Its id. Stored corrections may also be a reversal with this ending, and a replacement with `corrects`. */
+export const isCorrecting = reversal => orderCorrectedBy(reversal) !== undefined || reversal.endsWith('/reversal');
+
+/** @param {string} reversal Its id. Corrections and undone imports are no refunds. */
+export const isRefund = reversal => !isCorrecting(reversal) && !reversal.endsWith('/undo');
 
 /** @param {{id: string, reverses?: string | null} & import('./payment.js').Changing} transaction The tag of one that is no payment. */
 export const kindTag = transaction => transaction.reverses ? h('span.tag.refund', isRefund(transaction.id) ? 'refund' : 'reversal')
-  : isLapse(transaction) ? h('span.tag.doubt', 'expired credit') : isGrant(transaction) && h('span.tag', 'grant');
+  : orderCorrectedBy(transaction.id) ? h('span.tag', 'correction')
+    : isLapse(transaction) ? h('span.tag.doubt', 'expired credit') : isGrant(transaction) && h('span.tag', 'grant');
 
 /** @param {{id: string}} reversal The words before the id of its original. */
 export const reversalOf = ({ id }) => isRefund(id) ? 'Refund of' : 'Reversal of';

@@ -5,7 +5,7 @@ import { path } from './api.js';
 import { h, isAbort, put } from './dom.js';
 import { headlineOf, movesMoney, postedBy } from './figures.js';
 import { capturesOf, readHistory } from './history.js';
-import { kindTag, toTransaction } from './links.js';
+import { kindTag, orderCorrectedBy, settledBy, toTransaction } from './links.js';
 import { reservedBy, reversed, total, wasReserved } from './payment.js';
 
 /** @typedef {Api.Transaction & {earlier: Api.Transaction[]}} Order Its newest listed step, with the steps before it, newest first. */
@@ -16,7 +16,10 @@ import { reservedBy, reversed, total, wasReserved } from './payment.js';
  * @param {boolean} hasOtherSteps A final bill looks like any payment otherwise.
  */
 export const titleOf = (step, hasOtherSteps = false) =>
-  (!step.reverses && (hasOtherSteps || wasReserved(step) || step.metadata?.corrects) && step.reference) || null;
+  (!step.reverses && (hasOtherSteps || wasReserved(step) || isLaterStep(step)) && step.reference) || null;
+
+/** @param {Api.Transaction} step */
+const isLaterStep = ({ id, metadata }) => Boolean(settledBy(id) ?? orderCorrectedBy(id) ?? metadata?.corrects);
 
 /** @type {(ledger: string, step: Api.Transaction, hasOtherSteps?: boolean) => Child} */
 export const toOrder = (ledger, step, hasOtherSteps) =>

@@ -41,6 +41,10 @@ export const isLapse = ({ grantChanges }) => grantChanges?.some(one => one.kind 
 /** @param {Move[]} moves */
 export const reversed = moves => moves.filter(one => one.amount !== '0').map(one => ({ ...one, debit: one.credit, credit: one.debit }));
 
+/** @param {Move[]} moves Their sum for each pair of accounts, if it is above zero. An amount may be negative. */
+export const byPair = moves => [...Map.groupBy(moves, one => `${one.debit} ${one.credit}`).values()]
+  .map(all => ({ ...all[0], amount: String(sum(all.map(one => one.amount))) })).filter(one => BigInt(one.amount) > 0n);
+
 /** @param {Api.Transfer[]} transfers */
 export const sidesOf = transfers => transfers.flatMap(({ debit, credit }) => [debit, credit]);
 

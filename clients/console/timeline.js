@@ -6,7 +6,7 @@ import { h } from './dom.js';
 import { isUndoing, lineageOf, postedBy, restOf } from './figures.js';
 import { dateAndTime, moneyText } from './format.js';
 import { isExpired } from './grants.js';
-import { isRefund, toTransaction } from './links.js';
+import { isRefund, orderCorrectedBy, toTransaction } from './links.js';
 import { allTransactions, existingAccounts } from './lookup.js';
 import { isGrant, isLapse, movesOf, payersOf, refundedText, reservedBy, reversed, sum, totalText, wasReserved } from './payment.js';
 
@@ -27,7 +27,7 @@ export async function timeline(page, shown, history) {
     ...orderSteps(history),
     ...(await Promise.all(history.steps.filter(isGrant).map(one => grantSteps(page, one)))).flat(),
     ...history.reversals.map(one => reversalStep(history, one)),
-    ...history.corrections.map(one => stepOf(one, 'Corrected')),
+    ...history.corrections.map(one => stepOf(one, orderCorrectedBy(one.id) ? 'Corrected by' : 'Corrected')),
   ];
   steps.sort((one, other) => Number(one.recorded > other.recorded) - Number(one.recorded < other.recorded));
   return [

@@ -112,6 +112,20 @@ type Review = Omit<Deed, 'title' | 'to'> & {
   isCurrent?: () => Promise<boolean>;
 };
 
+/** What an order has charged, with its corrections and without its refunds. */
+interface Price {
+  /** Its first transaction. */
+  order: Api.Transaction;
+  reference: string;
+  /** The number of its corrections. */
+  revision: number;
+  moves: Move[];
+  /** The amounts that reversals with the ending `/reversal` have taken off. The ledger counts those as refunds. */
+  lowered: Move[];
+  /** The ids of its refunds and corrections. */
+  amendments: string[];
+}
+
 /** True for a refusal after which the dialog reviews its form again. */
 type Recheck = (refusal: { type?: string }) => boolean;
 

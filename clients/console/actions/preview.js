@@ -19,14 +19,14 @@ export const batch = (ledger, items, atomic = items.length > 1) =>
   ({ method: 'POST', address: path(ledger, 'batches'), body: { items, atomic } });
 
 /**
- * @param {ReturnType<typeof batch>} write
+ * @param {Write} write
  * @returns {Promise<Api.Results['results']>}
  */
 export const resultsOf = async ({ method, address, body }) => (await send(method, address, { ...body, preview: true })).results;
 
 /**
  * The same, but an item's refusal is an error.
- * @param {ReturnType<typeof batch>} write
+ * @param {Write} write
  */
 export async function preview(write) {
   const results = await resultsOf(write).catch(error => Promise.reject(error instanceof Problem ? reworded(error) : error));

@@ -5,6 +5,7 @@ import { hex } from '../../verify/proof.js';
 import { Kind, verifyReceipt } from '../../verify/verify.js';
 import { correct } from '../actions/correct.js';
 import { mark } from '../actions/mark.js';
+import { settle } from '../actions/price.js';
 import { reverse } from '../actions/refund.js';
 import { readRefundables } from '../actions/refundable.js';
 import { replace } from '../actions/replace.js';
@@ -15,11 +16,11 @@ import { ask, askText, path, withQuery } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, failure, h, isAbort, later, put, saving } from '../dom.js';
-import { correctionOf, figuresOf, hasRest, headlineOf, lineageOf, movesMoney, restOf, scopeOf } from '../figures.js';
+import { correctionOf, figuresOf, hasRest, headlineOf, lineageOf, movesMoney, priceOf, restOf, scopeOf } from '../figures.js';
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
-import { grantChanges, keepsGrants } from '../grants.js';
+import { grantChanges } from '../grants.js';
 import { readHistory, readTransaction } from '../history.js';
-import { isCorrecting, kindTag, named, reversalOf, toAccount, toTransaction } from '../links.js';
+import { canBeLinked, kindTag, named, orderCorrectedBy, reversalOf, settledBy, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
 import { titleOf } from '../orders.js';
 import { refundedText, sidesOf, totalText } from '../payment.js';
@@ -203,7 +204,8 @@ async function details(page, shown, history) {
   const account = (/** @type {string} */ side) => named(toAccount(ledger, side), nameOf(side));
   const posted = resolution?.transfers.some(one => one.amount !== '0') ? resolution.transfers : [];
   const to = (/** @type {string} */ other) => toTransaction(ledger, other);
-  const corrected = history?.corrections.find(one => one.id === id)?.metadata?.corrects;
+  const settled = settledBy(id);
+  const corrected = orderCorrectedBy(id) ?? history?.corrections.find(one => one.id === id)?.metadata?.corrects;
   const author = h('div', { hidden: true });
   ask(path(ledger, 'transactions', id, 'author'), signal).then((/** @type {Api.Author} */ by) =>
     by.author !== null && author.replaceWith(fact('Submitted by', toAuthor(page, by.author, by.name))), () => {});
@@ -227,6 +229,7 @@ async function details(page, shown, history) {
       shown.reference && fact('Reference', shown.reference),
       resolution?.replacedBy && fact('Replaced by', to(resolution.replacedBy)),
       shown.partOf && fact('Capture of', to(shown.partOf)),
+      settled && fact('Settlement of', to(settled)),
       corrected && fact('Correction of', to(corrected)),
       shown.reverses && fact(reversalOf(shown), to(shown.reverses)),
       author,
@@ -258,17 +261,18 @@ async function actions(page, shown, history) {
   const { name: ledger } = page.ledger;
   const scope = history && scopeOf(history, shown);
   const wording = history && scope && (await readRefundables(page, scope)).length > 0 && wordingOf(history, shown);
+  const price = history && priceOf(history, shown);
 
-  // The replacement of a refund would not count against its payment, and that of a refunded payment would charge the refund again.
-  const isUnrefunded = history?.reversals.filter(one => one.reverses === shown.id)
-    .every(one => isCorrecting(one.id) && one.reversals.length === 0);
-  const isCorrectable = hasRest(shown) && !shown.reverses && isUnrefunded && await keepsGrants(ledger, shown);
+  // After its timeout, a reservation is charged once, and a correction counts as that.
+  const isUncharged = shown.status === 'expired' && history?.steps.at(-1)?.id === shown.id && !price?.revision;
+  const maySettle = (shown.status === 'pending' || isUncharged) && !shown.reverses && canBeLinked(shown.id);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, captureVerb(shown), id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
     shown.status === 'pending' && !shown.reverses && action(page, 'Change', id => replace(ledger, shown, id)),
+    maySettle && action(page, 'Settle', id => settle(page, shown, id)),
     wording && action(page, wording.button, id => reverse(page, wording, id)),
-    isCorrectable && action(page, 'Correct', id => correct(ledger, shown, id)),
+    price && action(page, 'Correct', () => correct(ledger, shown, price)),
     action(page, 'Update metadata', () => mark(ledger, shown)),
     hasRest(shown) && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
 }

@@ -44,7 +44,7 @@ longPromise('a reader is offered no action, and a writer of one ledger no admini
     accounts: ['New account'], 'accounts/bank': ['New transaction', 'Edit name', 'Edit limits', 'Freeze'],
     'accounts/customers:1001': ['Give credit', 'New transaction', 'Edit name', 'Edit limits', 'Freeze'],
     'transactions/order-today': ['Refund', 'Correct', 'Update metadata'],
-    'transactions/rental-deposit': ['Capture', 'Void', 'Change', 'Update metadata'], report: [],
+    'transactions/rental-deposit': ['Capture', 'Void', 'Change', 'Settle', 'Update metadata'], report: [],
   })) {
     for (const page of [reader, writer]) {
       await read(page, `/ledgers/demo/${address}`);

@@ -162,7 +162,7 @@ promise('after a lost answer, neither a proxy’s error nor a busy service ends 
   has(await user.press('Check again'), 'Done');
 });
 
-longPromise('a correction across shards whose second step is refused says so, and can be completed', async ({ visit }) => {
+longPromise('a correction across shards that is refused changes nothing, and can be repeated', async ({ visit }) => {
   const [shop, page] = [await newShop('half', { shards: 7 }), await visit(open)];
   const user = plain(page);
   await read(page, `${shop.at}/transactions/rent`);
@@ -170,13 +170,13 @@ longPromise('a correction across shards whose second step is refused says so, an
   await user.fill('Debit', 'costs:fees');
   await user.press('Review');
   await shop.send('PATCH', '/accounts/costs:fees', { status: 'closed' });
-  has(await user.confirm('Correct to 980.00 EUR'), 'rent was reversed, but its replacement was refused');
+  has(await user.confirm('Correct to 980.00 EUR'), 'Nothing was changed');
+  assert.equal(await shop.balance('costs:rent'), '98000');
   await shop.send('PATCH', '/accounts/costs:fees', { status: 'open' });
   await user.press('Back');
   await user.press('Review');
-  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them');
+  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them', '980.00 EURcorrected', 'Corrected by 980.00 EUR');
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '98000']);
-  has(await read(page, `${shop.at}/transactions/rent`), '980.00 EURcorrected', 'Reversed 980.00 EUR', 'Corrected 980.00 EUR');
 });
 
 promise('a refund offers what is left of equal transfers, and is found by the payment’s reference', async ({ visit }) => {

@@ -99,15 +99,19 @@ promise('a review subtracts the credit that returns to an ended grant', async ({
   has(await user.press('Review'), 'ada gets 5.00 EUR back', '30.00 EUR returns to the grant plan', '20.00 25.00 EUR 5.00');
 });
 
-promise('a payment is corrected only while the grant that paid it lasts', async ({ visit }) => {
+promise('a correction does not draw again what was paid, and returns permanent money first', async ({ visit }) => {
   const [pay, page] = [await newLedger('correcting'), await visit(open)];
-  await pay('plan', '', grant(50_00, '2099-02-01'));
+  const user = plain(page);
+  await pay('top-up', '', { transfers: [move('cash', 'ada', 5_00)] });
+  await pay('plan', '', grant(15_00, '2099-02-01'));
   await pay('job', '', { transfers: [move('ada', 'cash', 20_00)] });
-  for (const [expiresAt, buttons] of [['2099-03-01', ['Refund', 'Correct', 'Update metadata']], ['now', ['Refund', 'Update metadata']]]) {
-    await open.send('PATCH', '/ledgers/correcting/grants/plan', { expiresAt });
-    await read(page, '/ledgers/correcting/transactions/job');
-    assert.deepEqual(await page.locator('[aria-haspopup=dialog]').allInnerTexts(), buttons);
-  }
+  await pay('later', '', grant(30_00, '2099-03-01'));
+  await read(page, '/ledgers/correcting/transactions/job');
+  await user.press('Correct');
+  await user.fill('Amount', '18');
+  await user.press('Review');
+  has(await user.confirm('Correct to 18.00 EUR'), 'as you confirmed them');
+  assert.deepEqual((await open.send('GET', '/ledgers/correcting/accounts/ada')).grants.map(one => one.left), ['3000']);
 });
 
 promise('a used grant is taken back past the overdraft', async ({ visit }) => {

@@ -115,6 +115,12 @@ const DIALOGS = [
     read: newest, has: { partOf: 'basket', transfers: [move(ADA, BOOKS, 5_00), move(ADA, POSTAGE, 25)], effectiveAt: MIDNIGHT },
   },
   {
+    press: 'Settle', at: 'transactions/job', given: [submit('job', { pending: {} }, move(ADA, BOOKS, 10_00))],
+    fields: { [`to ${BOOKS}`]: '12', 'The work is done': true, Date: DAY }, shows: [`${BOOKS} 12.00 EUR`, 'Date 5 Dec 2025'],
+    read: get('/transactions/synod:settlement:job'),
+    has: { transfers: [move(ADA, BOOKS, 12_00)], pastOverdraft: true, effectiveAt: MIDNIGHT },
+  },
+  {
     press: 'Post', source: 'captureVerb(shown)', at: 'transactions/back',
     given: [shop => shop.send('POST', '/transactions/card/reverse', { id: 'back', amounts: ['900'], pending: {} })],
     fields: { 'up to': '4', Date: DAY }, shows: ['The rest is released', '4.00 EUR', 'Date 5 Dec 2025'],

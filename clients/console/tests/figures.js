@@ -82,14 +82,8 @@ promise('a correction needs only the difference, also of a frozen payer and acro
     await correct('45', 'only the difference of 5.00 EUR');
     assert.deepEqual([await balances('ada', 'seller'), await headingOf(page)], [[155_00, 15_00], '45.00 EURcorrected']);
 
-    if (shards === 1) {
-      await correct('47', 'reverses the original of 45.00 EUR');
-      assert.deepEqual(await balances('ada', 'seller'), [153_00, 17_00]);
-    } else {
-      await user.press('Correct');
-      await user.fill('Amount', '47');
-      has(await user.press('Review'), 'Post only the difference as a new transaction');
-    }
+    await correct('47', 'only the difference of 2.00 EUR');
+    assert.deepEqual([await balances('ada', 'seller'), await headingOf(page)], [[153_00, 17_00], '47.00 EURcorrected']);
 
     await submit('fee', {}, move('ada', 'fees', 9_00));
     await send('PATCH', '/accounts/ada', { status: 'frozen' });
@@ -110,16 +104,35 @@ promise('a correction keeps the order’s title and history, however often it is
     has(await user.press('Review'), 'Check your input', 'Nothing has changed');
     await user.fill('Amount', amount);
     await user.press('Review');
-    has(await user.confirm(`Correct to ${amount}.00 EUR`), 'ORD-1 console:', `Charged ${amount}.00 EUR`, 'Correction of');
+    has(await user.confirm(`Correct to ${amount}.00 EUR`), 'ORD-1 order', `Charged ${amount}.00 EUR`);
   }
 
   const steps = async () => (await stepsOf(page)).map(step => step.replace(/ EUR.*/, ''));
-  const all = ['Reserved 30.00', 'Captured 30.00', 'Reversed 30.00', 'Corrected 20.00', 'Reversed 20.00', 'Corrected 10.00'];
-  assert.deepEqual(await steps(), all);
-  await user.follow('order');
-  assert.deepEqual([await steps(), await headingOf(page)], [all, '30.00 EURcorrected']);
-  await user.follow('Go to the newest correction');
-  assert.equal(await headingOf(page), '10.00 EURposted');
+  const all = ['Reserved 30.00', 'Captured 30.00', 'Reversed 10.00', 'Reversed 10.00'];
+  assert.deepEqual([await steps(), await headingOf(page)], [all, '10.00 EURcorrected']);
+});
+
+promise('a correction is of all captures, and needs no metadata to stay linked', async ({ visit }) => {
+  const [{ at, send, submit, balances }, page] = [await newMarket('linked'), await visit(open)];
+  const user = plain(page);
+  await submit('order', { pending: {}, metadata: { cart: '7' } }, move('ada', 'seller', 100_00));
+  await send('POST', '/transactions/order/post', { id: 'parcel', amounts: ['3000'] });
+  await send('POST', '/transactions/order/post', { amounts: ['5000'] });
+  await read(page, `${at}/transactions/order`);
+  for (const amount of ['75', '85']) {
+    await user.press('Correct');
+    await user.fill('Amount', amount);
+    await user.press('Review');
+    has(await user.confirm(`Correct to ${amount}.00 EUR`), 'as you confirmed them', `Charged ${amount}.00 EUR`);
+    assert.deepEqual(await balances('seller'), [amount * 100]);
+  }
+
+  for (const id of ['order', 'synod:correction:1:order', 'synod:correction:2:order']) {
+    await send('DELETE', `/transactions/${id}/metadata`);
+  }
+
+  has(await read(page, `${at}/transactions/order`), 'Charged 85.00 EUR', 'Corrected by 10.00 EUR');
+  has(await user.follow('synod:correction:2:order'), 'Correction of order');
 });
 
 promise('a fee is scaled by Change and Correct, and is not counted twice as reserved', async ({ visit }) => {

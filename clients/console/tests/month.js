@@ -20,13 +20,13 @@ for (const [how, userOf, shards] of WAYS) {
     await user.press('Correct');
     await user.fill('Amount', '890');
     await user.fill('Date', '2025-11-11');
-    has(await user.press('Review'), shards > 1 ? 'in a second step' : 'in the same step', 'costs:rent 980.00 890.00 EUR');
-    has(await user.confirm('Correct to 890.00 EUR'), 'as you confirmed them', 'Reference RENT-2511', 'corrects rent');
+    has(await user.press('Review'), 'only the difference of 90.00 EUR', 'costs:rent 980.00 890.00 EUR');
+    has(await user.confirm('Correct to 890.00 EUR'), 'as you confirmed them', 'Reference RENT-2511', 'Charged 890.00 EUR');
     await reconcile(user);
     await close(user, page);
     assert.deepEqual(await Promise.all(['bank', 'customers:17', 'costs:rent', 'costs:fees'].map(shop.balance)),
       ['478420', '8681', '89000', '490']);
-    assert.equal((await shop.send('GET', '/transactions')).transactions.length, 15);
+    assert.equal((await shop.send('GET', '/transactions')).transactions.length, 14);
   });
 }
 

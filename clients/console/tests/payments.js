@@ -85,11 +85,13 @@ promise('the correction of a capture keeps the order’s reference', async ({ vi
   const user = plain(page);
   await pay('order', '900', { pending: {}, reference: 'ORD-1' });
   await open.send('POST', '/ledgers/recaptured/transactions/order/post', { id: 'part', amounts: ['500'] });
+  await open.send('POST', '/ledgers/recaptured/transactions/order/void');
   await read(page, '/ledgers/recaptured/transactions/part');
   await user.press('Correct');
   await user.fill('Amount', '4');
   await user.press('Review');
-  has(await user.confirm('Correct to 4.00 EUR'), 'as you confirmed them', 'Reference ORD-1');
+  has(await user.confirm('Correct to 4.00 EUR'), 'as you confirmed them');
+  assert.equal((await open.send('GET', '/ledgers/recaptured/transactions/synod:correction:1:order')).reference, 'ORD-1');
 });
 
 promise('the live activity and the search show the amount that a reservation has posted', async ({ visit }) => {

@@ -1,4 +1,4 @@
-// A request without an answer outlasts its tab, and so does half a correction.
+// A request without an answer outlasts its tab.
 
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
@@ -63,31 +63,15 @@ promise('a correction across shards is finished in a new tab', async ({ visit })
   await user.press('Correct');
   await user.fill('Debit', 'costs:fees');
   await user.press('Review');
-  await page.route('**/batches', route => route.request().postData().includes('"submit"') ? route.abort() : route.fallback());
+  await page.route('**/correct', route => route.abort());
   has(await user.confirm('Correct to 980.00 EUR'), UNKNOWN);
   await page.close();
-  assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '0']);
+  assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['98000', '0']);
 
   const next = plain(await newTab(page, '/ledgers'));
   has(await next.sees(), UNKNOWN);
   has(await next.press('Check again'), 'as you confirmed them');
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '98000']);
-});
-
-promise('a correction whose replacement was refused can post the original transfers again', async ({ visit }) => {
-  const [shop, page] = [await newShop('restored-half', { shards: 7 }), await visit(open)];
-  const user = plain(page);
-  await read(page, `${shop.at}/transactions/rent`);
-  await user.press('Correct');
-  await user.fill('Debit', 'costs:fees');
-  await user.press('Review');
-  await shop.send('PATCH', '/accounts/costs:fees', { status: 'closed' });
-  has(await user.confirm('Correct to 980.00 EUR'), 'rent was reversed, but its replacement was refused');
-  await user.press('Back');
-  await user.fill('Debit', 'costs:rent');
-  assert.doesNotMatch(await user.press('Review'), /Nothing has changed/);
-  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them');
-  assert.equal(await shop.balance('costs:rent'), '98000');
 });
 
 promise('a request that one tab has given up is not sent by another', async ({ visit }) => {

@@ -27,8 +27,12 @@ class Order {
   open = 100_00;
   newest = 'order';
 
-  /** The posted transactions that have no refund, and the refunds that were not undone, each with its amount. */
-  correctable = new Map();
+  isCorrected = false;
+
+  /** The sum of the refunds of charges, also of those that were undone. A correction cannot go below it. */
+  everRefunded = 0;
+
+  /** The refunds that were not undone, each with its amount. */
   undoable = new Map();
 
   constructor(page, ledger, random) {
@@ -41,14 +45,13 @@ class Order {
       ...this.open > 0 && this.charged > 0 ? ['finish', 'release'] : [],
       ...this.charged > this.refunded ? ['refund'] : [],
       ...this.undoable.size > 0 ? ['undo'] : [],
-      ...this.correctable.size > 0 ? ['correct'] : [],
+      ...this.isCorrectable() ? ['correct'] : [],
     ];
   }
 
   async capture() {
     const cents = this.random(50, this.open - 50);
     await this.act(this.newest, 'Capture', cents, `Capture ${euros(cents)}`, () => this.user.tick('Keep the rest'));
-    this.correctable.set(this.shownId(), cents);
     this.charged += cents;
     this.open -= cents;
   }
@@ -56,7 +59,6 @@ class Order {
   async finish() {
     const cents = this.random(50, this.open);
     await this.act(this.newest, 'Capture', cents, `Capture ${euros(cents)}`);
-    this.correctable.set(this.newest, cents);
     this.charged += cents;
     this.open = 0;
   }
@@ -80,8 +82,9 @@ class Order {
     const before = await this.reversals();
     await this.act(this.newest, 'Refund', cents, `Refund ${euros(cents)}`, () => this.user.fill('Reason', 'Returned'));
     for (const one of (await this.reversals()).filter(({ id }) => !before.some(old => old.id === id))) {
-      this.correctable.delete(one.reverses);
       this.undoable.set(one.id, Number(one.transfers[0].amount));
+      const isOfCharge = (await open.send('GET', `${this.at}/transactions/${one.reverses}`)).reverses === null;
+      this.everRefunded += isOfCharge ? Number(one.transfers[0].amount) : 0;
     }
 
     this.refunded += cents;
@@ -94,12 +97,16 @@ class Order {
     this.refunded -= cents;
   }
 
+  isCorrectable() {
+    return this.open === 0 && this.charged > this.everRefunded;
+  }
+
   async correct() {
-    const [id, old] = this.take(this.correctable);
-    const wanted = old > 1 && this.random(0, 1) === 0 ? this.random(1, old - 1) : old + this.random(1, 5_00);
-    await this.act(id, 'Correct', wanted, `Correct to ${euros(wanted)}`);
-    this.correctable.set(this.shownId(), wanted);
-    this.charged += wanted - old;
+    const [old, least] = [this.charged, this.everRefunded + 1];
+    const wanted = old > least && this.random(0, 1) === 0 ? this.random(least, old - 1) : old + this.random(1, 5_00);
+    await this.act(this.newest, 'Correct', wanted, `Correct to ${euros(wanted)}`);
+    this.charged = wanted;
+    this.isCorrected = true;
   }
 
   async check(reference) {
@@ -115,16 +122,15 @@ class Order {
       ...this.open > 0 ? [`Still reserved ${euros(this.open)}`] : [],
     ]);
     assert.deepEqual(await texts('[aria-haspopup=dialog]'), [
-      ...this.open > 0 ? ['Capture', 'Void', 'Change'] : [], ...paid > 0 ? ['Refund'] : [],
-      ...this.correctable.has(this.newest) ? ['Correct'] : [], 'Update metadata',
+      ...this.open > 0 ? ['Capture', 'Void', 'Change', 'Settle'] : [], ...paid > 0 ? ['Refund'] : [],
+      ...this.isCorrectable() ? ['Correct'] : [], 'Update metadata',
     ]);
 
     const [[heading], [tag]] = [await texts('.big'), await texts('.big .tag')];
-    if (!(await this.user.sees()).includes('Go to the newest correction')) {
-      const ended = this.refunded === 0 ? 'posted' : paid === 0 ? 'refunded' : 'refunded in part';
-      assert.equal(tag, this.open > 0 ? 'pending' : ended);
-      has(heading, euros(this.open || this.charged));
-    }
+    const unrefunded = this.isCorrected ? 'corrected' : 'posted';
+    const ended = this.refunded === 0 ? unrefunded : paid === 0 ? 'refunded' : 'refunded in part';
+    assert.equal(tag, this.open > 0 ? 'pending' : ended);
+    has(heading, euros(this.open || this.charged));
 
     if (paid > 0) {
       assert.match(await this.user.press('Refund'), new RegExp(`^Refund \\S+ [^,]+, up to ${euros(paid)}`));
