@@ -76,17 +76,42 @@ public class CorrectionTests
     }
 
     [Theory]
-    [InlineData(0, "new new", "100")]
-    [InlineData(1, "BatchApart", "50")]
-    public async Task A_refund_and_a_charge_happen_together_or_not_at_all(int sellersShard, string results, string wallet)
+    [InlineData(0, false, "new new", "100")]
+    [InlineData(1, false, "new", "100")]
+    [InlineData(0, true, "new new", "110")]
+    [InlineData(1, true, "BatchApart", "60")]
+    public async Task Another_payer_takes_over_in_one_step_or_not_at_all(int sellersShard, bool hasGrant, string results, string wallet)
     {
         await using var bank = await StartFundedAsync();
+        if (hasGrant)
+        {
+            await bank.GrantAsync("credit", Wallet, 10, Day);
+        }
+
         var seller = On(sellersShard, 2);
         await bank.DoAsync(Pay("job", null, (Wallet, seller, 50)));
         await bank.DoAsync(Pay("payout", null, (seller, World, 50)));
 
         Assert.Equal(results, await bank.CorrectAsync((World, seller, 50)));
         Assert.Equal([wallet, "0"], await bank.BalancesAsync(Wallet, seller));
+    }
+
+    [Theory]
+    [InlineData(false, "new new", "5")]
+    [InlineData(true, "AgainstChart", "0")]
+    public async Task Payees_that_the_chart_keeps_apart_go_through_a_payer_without_grants(bool hasGrant, string results, string other)
+    {
+        await using var bank = await StartFundedAsync();
+        ChartRule[] rules = [new(Seller.Value) { With = [Wallet.Value] }, new("*")];
+        await bank.Ledger.RunAsync(new ChangeChart(rules, null), default);
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        if (hasGrant)
+        {
+            await bank.GrantAsync("credit", Wallet, 10, Day);
+        }
+
+        Assert.Equal(results, await bank.CorrectAsync((Wallet, Seller, 45), (Wallet, Other, 5)));
+        Assert.Equal(other, await bank.BalanceAsync(Other));
     }
 
     [Fact]

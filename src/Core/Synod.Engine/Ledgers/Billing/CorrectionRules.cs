@@ -28,9 +28,10 @@ internal sealed class CorrectionRules
 
     private Reference Reference => _order.Newest.Creation.Reference;
 
-    public static OrderPlan Plan(CorrectTransaction asked, OrderHistory order) => new CorrectionRules(asked, order).Plan();
+    public static OrderPlan Plan(CorrectTransaction asked, OrderHistory order, Shortcuts shortcuts) =>
+        new CorrectionRules(asked, order).Plan(shortcuts);
 
-    private OrderPlan Plan()
+    private OrderPlan Plan(Shortcuts shortcuts)
     {
         if (RefusalOfOrder() is { } refusal)
         {
@@ -53,7 +54,16 @@ internal sealed class CorrectionRules
             return OrderPlan.Refused(OrderRefusals.CorrectedMeanwhile(_id, _order.Corrections.Count));
         }
 
-        RedirectPayments();
+        if (shortcuts >= Shortcuts.Payees)
+        {
+            PassBetweenPayees();
+        }
+
+        if (shortcuts >= Shortcuts.PayeesAndPayers)
+        {
+            PassBetweenPayers();
+        }
+
         return (AddRefunds() ?? AddCharge()) is { } impossible ? OrderPlan.Refused(impossible) : new OrderPlan([.. _commands]);
     }
 
@@ -88,27 +98,46 @@ internal sealed class CorrectionRules
     /// Where a payer owes one account less and another more, the first passes that amount to the second. If the payer got it back and paid
     /// it again, other grants would pay for it.
     /// </summary>
-    private void RedirectPayments()
+    private void PassBetweenPayees()
     {
-        foreach (var (payer, former) in _difference.Negative)
+        foreach (var lowered in _difference.Negative)
         {
-            foreach (var (_, payee) in _difference.Positive.Where(pair => pair.Debit == payer))
+            foreach (var raised in _difference.Positive.Where(pair => pair.Debit == lowered.Debit))
             {
-                var amount = BigInteger.Clamp(-_difference[payer, former], 0, _difference[payer, payee]);
-                if (amount.IsZero)
-                {
-                    break;
-                }
-
-                _difference[payer, former] += amount;
-                _difference[payer, payee] -= amount;
-
-                // A new transfer in the opposite direction cancels it out.
-                var opposite = BigInteger.Clamp(_difference[payee, former], 0, amount);
-                _difference[payee, former] -= opposite;
-                _difference[former, payee] += amount - opposite;
+                Substitute(lowered, raised, debit: lowered.Credit, credit: raised.Credit);
             }
         }
+    }
+
+    /// <summary>Where one payer owes an account less and another owes it more, the second repays the first.</summary>
+    private void PassBetweenPayers()
+    {
+        foreach (var lowered in _difference.Negative)
+        {
+            foreach (var raised in _difference.Positive.Where(pair => pair.Credit == lowered.Credit))
+            {
+                Substitute(lowered, raised, debit: raised.Debit, credit: lowered.Debit);
+            }
+        }
+    }
+
+    /// <summary>Replaces equal parts of a refund and of a charge by one transfer that has the same effect.</summary>
+    private void Substitute(
+        (AccountId Debit, AccountId Credit) lowered, (AccountId Debit, AccountId Credit) raised, AccountId debit, AccountId credit)
+    {
+        var amount = BigInteger.Min(-_difference[lowered.Debit, lowered.Credit], _difference[raised.Debit, raised.Credit]);
+        if (amount <= 0)
+        {
+            return;
+        }
+
+        _difference[lowered.Debit, lowered.Credit] += amount;
+        _difference[raised.Debit, raised.Credit] -= amount;
+
+        // A new transfer in the opposite direction cancels it out.
+        var opposite = BigInteger.Clamp(_difference[credit, debit], 0, amount);
+        _difference[credit, debit] -= opposite;
+        _difference[debit, credit] += amount - opposite;
     }
 
     /// <summary>Refunds the newest charges first, as if they had been lower. Returns the refusal, or null.</summary>
@@ -193,4 +222,17 @@ internal sealed class CorrectionRules
 
         return charge.ReversedBy is null ? posted : [];
     }
+}
+
+/// <summary>Which accounts settle a difference between themselves, instead of by a refund and a new charge.</summary>
+internal enum Shortcuts
+{
+    /// <summary>None, for a chart that forbids those transfers. A payer's grants would pay again.</summary>
+    None,
+
+    /// <summary>The payees of one payer.</summary>
+    Payees,
+
+    /// <summary>Also the payers of one payee, so that one transaction may do. A payer would get permanent money for its grants.</summary>
+    PayeesAndPayers,
 }

@@ -20,7 +20,8 @@ internal sealed class OrderBilling(LedgerShards ledger)
         {
             for (var attempt = 0; attempt < MaxAttempts; attempt++)
             {
-                var (order, plan) = await PlanAsync(settlement.Id, read => SettlementRules.Plan(settlement, read), cancellationToken);
+                var (order, unread) = await ReadAsync(settlement.Id, cancellationToken);
+                var plan = order is null ? OrderPlan.Refused(unread!) : SettlementRules.Plan(settlement, order);
                 if (plan.Refusal is { } refusal)
                 {
                     return Refused(settlement.Id, refusal);
@@ -58,23 +59,28 @@ internal sealed class OrderBilling(LedgerShards ledger)
     {
         for (var attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            var (order, plan) = await PlanAsync(correction.Id, read => CorrectionRules.Plan(correction, read), cancellationToken);
-            if (plan.Refusal is { } refusal)
+            var (order, refusal) = await ReadAsync(correction.Id, cancellationToken);
+            if (order is null)
             {
-                return [Refused(correction.Id, refusal)];
+                return [Refused(correction.Id, refusal!)];
+            }
+
+            var plan = CorrectionRules.Plan(correction, order, Shortcuts.Payees);
+            if (plan.Refusal is { } impossible)
+            {
+                return [Refused(correction.Id, impossible)];
             }
 
             if (plan.Commands is [])
             {
-                return [.. order!.Corrections.Skip(correction.Revision ?? int.MaxValue).Select(Repeated)];
+                return [.. order.Corrections.Skip(correction.Revision ?? int.MaxValue).Select(Repeated)];
             }
 
-            var steps = await SubmitTogetherAsync(plan.Commands, preview, cancellationToken);
-            if (plan.Commands is [_, .., SubmitTransaction charge]
-                && steps is [{ Result: CommandResult.Refused { Why.Code: RefusalCode.InsufficientFunds } }])
+            var steps = await SubmitInEitherOrderAsync(plan.Commands, preview, cancellationToken);
+            if (await FindOtherWayAsync(steps[0].Result, order, correction, cancellationToken) is { } shortcuts
+                && CorrectionRules.Plan(correction, order, shortcuts) is { Commands: [_, ..] others })
             {
-                // A payee who has spent the money can pay the refunds out of the new charge.
-                steps = await SubmitTogetherAsync([charge, .. plan.Commands[..^1]], preview, cancellationToken);
+                steps = await SubmitInEitherOrderAsync(others, preview, cancellationToken);
             }
 
             if (!IsOutdated(steps[0].Result))
@@ -84,6 +90,41 @@ internal sealed class OrderBilling(LedgerShards ledger)
         }
 
         return [TooBusy(correction.Id)];
+    }
+
+    /// <summary>The shortcuts that may avoid a correction's refusal; null if there are none. Both are right only without grants.</summary>
+    private async ValueTask<Shortcuts?> FindOtherWayAsync(
+        CommandResult result, OrderHistory order, CorrectTransaction correction, CancellationToken cancellationToken)
+    {
+        if (order.HasDraws || result is not CommandResult.Refused { Why.Code: RefusalCode.BatchApart or RefusalCode.AgainstChart } refused)
+        {
+            return null;
+        }
+
+        if (refused.Why.Code == RefusalCode.BatchApart)
+        {
+            return Shortcuts.PayeesAndPayers;
+        }
+
+        foreach (var payer in correction.Transfers.Select(transfer => transfer.Debit).Distinct())
+        {
+            if (await ledger.RunAsync(new FindAccount(payer), cancellationToken) is { Grants.Count: > 0 })
+            {
+                return null;
+            }
+        }
+
+        return Shortcuts.None;
+    }
+
+    /// <summary>Submits the refunds first. If a payee has spent the money, it submits the new charge first, which may bring it.</summary>
+    private async ValueTask<OrderStep[]> SubmitInEitherOrderAsync(Command[] commands, bool preview, CancellationToken cancellationToken)
+    {
+        var steps = await SubmitTogetherAsync(commands, preview, cancellationToken);
+        return commands is [_, .., SubmitTransaction charge]
+            && steps is [{ Result: CommandResult.Refused { Why.Code: RefusalCode.InsufficientFunds } }]
+                ? await SubmitTogetherAsync([charge, .. commands[..^1]], preview, cancellationToken)
+                : steps;
     }
 
     private async ValueTask<OrderStep[]> SubmitTogetherAsync(Command[] commands, bool preview, CancellationToken cancellationToken)
@@ -100,13 +141,12 @@ internal sealed class OrderBilling(LedgerShards ledger)
         };
     }
 
-    /// <summary>Reads the order of a transaction, and plans for it. The order is null only if the plan is a refusal.</summary>
-    private async ValueTask<(OrderHistory? Order, OrderPlan Plan)> PlanAsync(
-        TransactionId member, Func<OrderHistory, OrderPlan> plan, CancellationToken cancellationToken)
+    /// <summary>Returns either the order of a transaction, or the reason why it cannot be read.</summary>
+    private async ValueTask<(OrderHistory? Order, Refusal? Refusal)> ReadAsync(TransactionId member, CancellationToken cancellationToken)
     {
         if (ledger.Info.Members is not null)
         {
-            return (null, OrderPlan.Refused(OrderRefusals.InConsortium));
+            return (null, OrderRefusals.InConsortium);
         }
 
         // All later reads are local, and no older than this.
@@ -116,11 +156,10 @@ internal sealed class OrderBilling(LedgerShards ledger)
         var steps = shard is null ? null : await shard.RunAsync(new FindOrderSteps(id), cancellationToken);
         if (steps is not { Transactions.Count: > 0 })
         {
-            return (null, OrderPlan.Refused(steps?.Next is null ? OrderRefusals.NotFound(member) : OrderRefusals.TooManySteps(member)));
+            return (null, steps?.Next is null ? OrderRefusals.NotFound(member) : OrderRefusals.TooManySteps(member));
         }
 
-        var order = await WithLaterStepsAsync(new OrderHistory(steps.Transactions, []), cancellationToken);
-        return (order, plan(order));
+        return (await WithLaterStepsAsync(new OrderHistory(steps.Transactions, []), cancellationToken), null);
     }
 
     /// <summary>Adds the settlement after a timeout, and the corrections. Those are found by their ids, and may be on any shard.</summary>

@@ -16,6 +16,10 @@ internal sealed record OrderHistory(IReadOnlyList<TransactionView> Steps, IReadO
     /// <summary>The newest step that reserved money; null for a payment that was posted at once.</summary>
     public TransactionView? Reservation => Steps.LastOrDefault(step => step.Creation is TransactionReserved);
 
+    /// <summary>True if grants have paid for a part of it.</summary>
+    public bool HasDraws =>
+        Steps.Concat(Corrections).Any(one => (one.Resolution ?? (Entry)one.Creation).Additions?.GrantChanges is not null);
+
     /// <summary>The transfers that a transaction has posted under its own id, with those of 0.</summary>
     public static IReadOnlyList<Transfer> PostedBy(TransactionView transaction) =>
         Reversal.PostedBy(transaction.Creation, transaction.Resolution) ?? new TransferList([]);
