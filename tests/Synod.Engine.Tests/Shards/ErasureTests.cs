@@ -104,18 +104,20 @@ public class ErasureTests
         await using var machine = new Machine();
         var server = await StartAsync(machine);
         var copy = new ChangeAccount(Ada.Account!.Value, 3) { Metadata = MetadataOf("alias", "Lady Lovelace") };
-        CommandResult? meanwhile = null;
-        machine.Stores[0].BeforeWrite = async (shard, slot, _) =>
+        Task<CommandResult>? meanwhile = null;
+        machine.Stores[0].BeforeWrite = (shard, slot, _) =>
         {
-            if (meanwhile is null && machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
+            if (machine.Stores[0].Peek(shard, slot.Number)?.Vote is not null)
             {
-                meanwhile = await server.SubmitOneAsync(copy);
+                meanwhile ??= server.SubmitOneAsync(copy);
             }
+
+            return Task.CompletedTask;
         };
 
         Assert.Equal((4, 0), await EraseAsync(server, Ada));
 
-        Assert.IsType<CommandResult.Done>(meanwhile);
+        Assert.IsType<CommandResult.Done>(await meanwhile!);
         Assert.Empty(Finds(machine, "Lovelace"));
     }
 

@@ -12,10 +12,11 @@ public sealed partial class BlockDraft
     /// Appends the warning that a debit limit has caused a refusal, if the limit warns and the block has room. A leader calls this after
     /// the block's commands, since it may have to undo a refused batch first. It does not call it for a preview.
     /// </summary>
+    /// <param name="refusal">A command's refusal. One that prepared legs may still lift is left to <see cref="FinalRefusals"/>.</param>
     public void WarnOf(Refusal refusal)
     {
         RequireOpen();
-        if (refusal.DebitLimit is not { } refusing || Overlay.IsSealed || !MayCountPosted
+        if (refusal is not { DebitLimit: { } refusing, MayPass: false } || Overlay.IsSealed || !MayCountPosted
             || Overlay.WarningRules.OfRefusal(refusing) is not { } warning)
         {
             return;

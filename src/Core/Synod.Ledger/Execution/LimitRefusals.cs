@@ -19,6 +19,9 @@ internal static class LimitRefusals
     public static Refusal NoWarning(LimitWarned entry) =>
         new(RefusalCode.DayNotBegun, $"No such warning is due for the account '{entry.Limit.Account}'.");
 
+    public static Refusal Repeated(AccountDebitLimit limit) =>
+        new(RefusalCode.DebitLimitExceeded, $"A debit limit of '{limit.Account}' has refused a transaction.") { DebitLimit = limit };
+
     public static Refusal NoLimit(AccountId id, LimitPeriod period) =>
         new(RefusalCode.AccountChanged, $"The account '{id}' has no debit limit per {LimitPeriods.NameOf(period)}.");
 

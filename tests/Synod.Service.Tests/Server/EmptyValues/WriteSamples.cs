@@ -31,6 +31,8 @@ internal static class WriteSamples
     private const string Pay = "'transfers': [{'debit': 'ada', 'credit': 'sales', 'amount': '50'}]";
     private const string TopUp = "'transfers': [{'debit': 'bank', 'credit': 'ada', 'amount': '10050'}]";
     private const string Flags = "'metadata': {'k': 'v'}, 'pastOverdraft': true, 'pastFreeze': true, 'pastLimits': true";
+    private const string Thresholds = "'debitLimits': [{'per': 'day', 'amount': '9000', 'warnAtPercents': [50, 80]}]";
+
     private const string Notes = $"'reference': 'R', {Flags}";
     private const string Author = "aaaaaaaaaaaaaaaaaaaaaaaa#";
 
@@ -66,6 +68,8 @@ internal static class WriteSamples
         new("CloseBooks", "{'before': '2024'}"),
         new("ChangeAccount", $"{{'overdraft': '5', 'status': 'frozen', 'metadata': {{'k': 'v'}}, 'debitLimits': [{Limit}]}}", "bob"),
         new("ChangeAccount", "{'revision': 1, 'thisPeriod': {'per': 'month', 'resetsAt': '~', 'extra': '5', 'reset': true}}", "sales"),
+        new("ChangeAccount", $"{{{Thresholds}}}", "bob"),
+        new("SetChart", $"{{'rules': [{{'accounts': '*', 'asset': 'EUR/2', {Thresholds}}}]}}"),
         new("ChangeAccount", "{'overdraft': '5', 'removeLimits': ['month']}", "sales"),
         new("ChangeTransactionMetadata", "{'metadata': {'k': 'v'}, 'revision': 0}", "top-up"),
         new("SetChart", $$"""
