@@ -26,6 +26,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         OpenAccount open => Decide(open),
         ChangeAccount change => Decide(change),
         RaiseRevision raise => Decision.Try(overlay.AccountRules.NextRevisionOf(raise.Id)),
+        RepeatRefusal repeat => Decision.Refused(LimitRefusals.Repeated(repeat.Limit)),
         CreateLedger create => Decide(create),
         ChangeLedgerState change => Decide(change),
         ChangeShardState change => Decide(change),
