@@ -172,10 +172,11 @@ export const period = name => new Date(name).toLocaleDateString(
   undefined, { timeZone: 'UTC', year: 'numeric', month: 'short', day: name.length > 'yyyy-mm'.length ? 'numeric' : undefined });
 
 /**
- * The ledger's day of a moment, as the API names it.
+ * The ledger's day of a moment, as the API names it. A day stays as it is.
  * @param {string | number} text
  */
-export const dayOf = text => wallClock(new Date(text)).slice(0, 'yyyy-mm-dd'.length);
+export const dayOf = text =>
+  typeof text === 'string' && text.length === 'yyyy-mm-dd'.length ? text : wallClock(new Date(text)).slice(0, 'yyyy-mm-dd'.length);
 
 export const today = () => dayOf(Date.now());
 

@@ -11,6 +11,18 @@ const change = (kind, transaction, amount) => ({ transfer: 0, kind, transaction,
 const signed = one => ({ ...one, giver: 'bank', expiresAt: `${Date.parse(EXPIRIES[one.transaction])}000` });
 
 export default [{
+  name: 'a grant is given on a schedule, or cancelled before',
+  async run({ gives, fails }) {
+    const ahead = (id, amount) => ({ ...grant(id, amount), postAt: '2099-01-01' });
+    await gives(['transactions.reserve', ahead('a', '30')], { status: 'pending', grantChanges: [{ kind: 'given', pending: true }] });
+    await gives(['transactions.reserve', ahead('b', '50')]);
+    await fails(['transactions.submit', payment('early', '1', 'ada', 'sales')], { code: 'insufficient-funds' });
+
+    await gives(['transactions.void', 'b'], { status: 'voided' });
+    await gives(['transactions.post', 'a'], { resolution: { grantChanges: [change('given', 'a', '30')] } });
+    await gives(['accounts.get', 'ada'], { balance: '30', grants: [{ transaction: 'a', left: '30' }] });
+  },
+}, {
   name: 'grants are given, spent, refunded and proven',
   async run({ gives, fails, send }) {
     const keys = await gives(['keys']);

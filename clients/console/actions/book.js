@@ -41,8 +41,10 @@ export const expiryField = name => field('Expires (optional)', { name, type: 'da
  * @param {Expected} transaction
  * @param {{pastLimits?: boolean}} flag
  */
-export const submission = ({ id, moves, day, reference, metadata }, flag = {}) => ({
-  submit: { id, transfers: moves.map(one => ({ ...one, asset: undefined })), effectiveAt: day ?? undefined, reference, metadata, ...flag },
+export const submission = ({ id, moves, day, pending, reference, metadata }, flag = {}) => ({
+  submit: {
+    id, transfers: moves.map(one => ({ ...one, asset: undefined })), effectiveAt: day ?? undefined, pending, reference, metadata, ...flag,
+  },
 });
 
 /**

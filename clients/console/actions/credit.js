@@ -4,7 +4,7 @@
 import { ask, path, Problem } from '../api.js';
 import { field, h, InputError } from '../dom.js';
 import { accountField } from '../fields.js';
-import { readMoney, unit } from '../format.js';
+import { dayAfter, readMoney, today, unit } from '../format.js';
 import { accountsOf } from '../lookup.js';
 import { CREDIT_ENDING, totalText, USUAL_GIVERS } from '../payment.js';
 import { ruleOf } from './account.js';
@@ -32,13 +32,14 @@ export async function giveCredit(books, { id: credit, asset }, id) {
       field(`Amount, ${unit(asset)}`, { name: 'amount', inputmode: 'decimal', required: true }),
       field('Reason', { name: 'reason', required: true, pattern: '.*\\S.*' }),
       accountField(ledger, 'Paid by the account', { name: 'debit', value: giver?.id }),
+      field('Give on (optional)', { name: 'postAt', type: 'date', min: dayAfter(today(), 1) }),
       expiryField('expiresAt'),
       h('p.quiet.small', 'With an expiry, the unspent part returns to the paying account when that day begins.'),
     ],
     review(values) {
-      const { amount = '', reason, debit, expiresAt } = Object.fromEntries(values);
+      const { amount = '', reason, debit, postAt, expiresAt } = Object.fromEntries(values);
       const moves = [{ debit, credit, asset, amount: String(readMoney(amount, asset)), expiresAt }];
-      const gift = { id: id + CREDIT_ENDING, moves, day: null, metadata: { reason } };
+      const gift = { id: id + CREDIT_ENDING, moves, metadata: { reason }, ...postAt ? { pending: { postAt } } : { day: null } };
       return reviewOf(ledger, `Give ${totalText(moves)}`, submission(gift), gift)
         .catch(error => isApart(error) ? fromSameShard(books, gift) : Promise.reject(error));
     },

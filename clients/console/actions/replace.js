@@ -3,7 +3,7 @@
 
 import { path, Problem } from '../api.js';
 import { field, h, InputError } from '../dom.js';
-import { dateAndTime, moneyText, readMoney, typed } from '../format.js';
+import { dateAndTime, dayOf, moneyText, readMoney, typed } from '../format.js';
 import { movesOf, payersOf, reversed, sum, totalText } from '../payment.js';
 import { currentFields } from './current.js';
 import { balances, batch, preview, summary } from './preview.js';
@@ -69,9 +69,13 @@ function termsOf({ postAt, expiresAt }, days) {
   return { end, pending: postAt ? { postAt: end } : { timeout } };
 }
 
+/** @type {(reservation: Api.Transaction, left: Move[]) => Move[]} The successor of a scheduled grant must expire too. */
+const withExpiries = ({ grantChanges }, left) => left.map((move, i) =>
+  ({ ...move, expiresAt: grantChanges?.find(one => one.transfer === i && one.kind === 'given')?.expiresAt }));
+
 /** @type {(reservation: Api.Transaction, left: Move[]) => Amounts} */
 function amountsOf(reservation, left) {
-  const amounts = reservation.total ? byTotal(left) : byTransfer(left);
+  const amounts = reservation.total ? byTotal(left) : byTransfer(withExpiries(reservation, left));
   const captured = [...movesOf(reservation), ...reversed(left)];
   const note = payersOf(captured).length > 0
     && h('p', h('strong', totalText(captured)), ' is captured and stays posted. Enter only the amount to reserve beyond that.');
@@ -92,7 +96,10 @@ function byTransfer(left) {
     read(values) {
       const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
         .filter(one => one.amount !== '0');
-      return { moves, transfers: moves.map(({ debit, credit, amount }) => ({ debit, credit, amount })) };
+      return {
+        moves: moves.map(one => ({ ...one, expiresAt: one.expiresAt && dayOf(one.expiresAt) })),
+        transfers: moves.map(({ debit, credit, amount, expiresAt }) => ({ debit, credit, amount, expiresAt })),
+      };
     },
   };
 }

@@ -76,7 +76,12 @@ internal static class Texts
     public static string Of(GrantChangeDetails change, Asset? asset, LedgerCalendar calendar)
     {
         var amount = asset is { } known ? Money(change.Amount, known) : change.Amount.ToString();
-        var effect = change.Pending == true ? "reserved" : Of(change.Kind);
+        var effect = change switch
+        {
+            { Pending: true, Kind: GrantChangeKind.Given } => "scheduled",
+            { Pending: true } => "reserved",
+            _ => Of(change.Kind),
+        };
         return $"{change.Transaction}, original expiry {calendar.Show(change.ExpiresAt)}: {amount} {effect}";
     }
 

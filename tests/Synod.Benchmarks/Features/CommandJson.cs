@@ -26,7 +26,14 @@ internal static class CommandJson
         var json = new JsonObject { ["id"] = $"{submit.Id}", ["transfers"] = new JsonArray([.. submit.Transfers.Select(Of)]) };
         if (submit.Pending is { } pending)
         {
-            json["pending"] = new JsonObject { ["timeout"] = pending.TimeoutSeconds };
+            json["pending"] = pending.PostAt is { } postAt
+                ? new JsonObject { ["postAt"] = $"{postAt}" }
+                : new JsonObject { ["timeout"] = pending.TimeoutSeconds };
+        }
+
+        foreach (var (transfer, expiry) in submit.Expiries ?? [])
+        {
+            json["transfers"]![transfer]!["expiresAt"] = $"{expiry}";
         }
 
         if (submit.EffectiveAt is { } effectiveAt)

@@ -127,6 +127,7 @@ public sealed class MaxFormatTests : IDisposable
 
     [Theory]
     [InlineData("account change a0 --set-limit day=9.00,warn=50+80")]
+    [InlineData(Grant + " --post-at 2199-12-01")]
     public async Task A_feature_of_format_13_is_refused_under_the_limit_by_a_server_and_by_a_restore(string feature)
     {
         await using (var limited = await RunningServer.StartAsync(Options with { MaxFormat = 12 }))

@@ -68,7 +68,7 @@ public sealed record GrantExpiryDetails(int? Shard, ulong? Height, ulong? Index,
 /// <param name="Amount">The amount, in minor units.</param>
 public sealed record GrantChangeDetails(int Transfer, GrantChangeKind Kind, TransactionId Transaction, Timestamp ExpiresAt, Amount Amount)
 {
-    /// <summary>True for the draw of a pending transaction, which its posting reports again. Otherwise null.</summary>
+    /// <summary>True for the change of a pending transaction, which its posting reports again. Otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Pending { get; init; }
 }

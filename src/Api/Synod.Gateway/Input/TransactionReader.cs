@@ -153,7 +153,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             }
         }
 
-        CheckTogether(ref fields, errors, isPending: pending is not null, isDated: effectiveAt is not null);
+        CheckTogether(ref fields, errors, pending, isDated: effectiveAt is not null);
         var options = TransactionOptions.Of(pending, Metadata.None, isPastOverdraft, _formulas.Count > 0 ? new([.. _formulas]) : null);
         var isExtended = (extended is not null && extended != NoOptions) || _expiries is not null;
         if (isExtended)
@@ -209,8 +209,10 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     }
 
     // The rules between the fields of a transaction.
-    private void CheckTogether(ref JsonFields fields, InputErrors errors, bool isPending, bool isDated)
+    private void CheckTogether(ref JsonFields fields, InputErrors errors, PendingTerms? pending, bool isDated)
     {
+        var isPending = pending is not null;
+        var isUnscheduled = pending is { PostAt: null };
         fields.Require(Transfers, FieldRules.Transfers);
         if (isPending && isDated)
         {
@@ -222,12 +224,12 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
             fields.Refuse(Transfers, isPending ? CommandSyntax.ComputedReservation : "A transaction with a total cannot have formulas.");
         }
 
-        if (_expiries is [var grant, ..] && (isPending || fields.Has(Total)))
+        if (_expiries is [var grant, ..] && (isUnscheduled || fields.Has(Total)))
         {
             using var place = fields.At(Transfers);
             using var item = errors.At(grant.Transfer);
             new JsonFields(TransferNames, errors).Refuse(
-                ExpiresAt, isPending ? CommandSyntax.ExpiringReservation : CommandSyntax.ComputedGrant);
+                ExpiresAt, isUnscheduled ? CommandSyntax.ExpiringReservation : CommandSyntax.ComputedGrant);
         }
 
         if (_withoutAmount is not null && !fields.Has(Total))

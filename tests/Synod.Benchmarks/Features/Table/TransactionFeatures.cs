@@ -75,6 +75,19 @@ internal static class TransactionFeatures
         Submit("transaction: pay from many grants", t => new(t.NewId, new Transfer(Credits, Shop, new Amount(100)))),
         Submit("transaction: pay backdated", t => t.Books.Move(t.New, Cash, Saver) with { EffectiveAt = MidYear }),
         Submit("transaction: reserve", t => t.Books.Reserve(t.New, Seller)),
+        Submit("transaction: schedule a grant", ScheduledGrant) with
+        {
+            Before = t => t.SubmitAsync(new OpenAccount(WalletOf(t), Euro)),
+        },
+        Submit("transaction: pay past a limit's threshold", t => new(t.NewId, new Transfer(WalletOf(t), Cash, new Amount(60)))) with
+        {
+            Before = OpenLimitedAsync,
+        },
+        Submit("transaction: refused by a limit that warns", t => new(t.NewId, new Transfer(WalletOf(t), Cash, new Amount(101)))) with
+        {
+            Before = OpenLimitedAsync,
+            IsRefused = true,
+        },
         new("transaction: post", "PostTransaction")
         {
             Before = ReserveAsync,
@@ -189,6 +202,21 @@ internal static class TransactionFeatures
         Client = t => t.Client.SubmitAsync(t.Ledger, transaction(t)),
         Grain = t => t.Grain.SubmitAsync([transaction(t)], default),
     };
+
+    private static AccountId WalletOf(Turn t) => t.Books.NameOnShardOf(Cash, t.New);
+
+    private static SubmitTransaction ScheduledGrant(Turn t) => t.Books.Move(t.New, Cash, WalletOf(t)) with
+    {
+        Pending = new PendingTerms { PostAt = Timestamp.From(GrantExpiry.ToDateTimeOffset().AddMonths(-1)) },
+        Expiries = [new TransferExpiry(0, GrantExpiry)],
+    };
+
+    private static async Task OpenLimitedAsync(Turn t)
+    {
+        var limit = new DebitLimit(LimitPeriod.Month, new Amount(100)) { WarnAtPercents = [50, 80, 100] };
+        await t.SubmitAsync(new OpenAccount(WalletOf(t), Euro) { Overdraft = Overdraft.Unlimited });
+        await t.Setup.ChangeAccountAsync(t.Ledger, new ChangeAccount(WalletOf(t), Revision: 0) { DebitLimits = [limit] });
+    }
 
     private static Task ReserveAsync(Turn t) => t.SubmitAsync(t.Books.Reserve(t.New, Seller));
 

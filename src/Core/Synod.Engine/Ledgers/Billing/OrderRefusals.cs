@@ -55,6 +55,9 @@ internal static class OrderRefusals
     public static Refusal NothingPosted(TransactionId id) =>
         Of(RefusalCode.NotPosted, $"Nothing was posted for '{id}', so there is nothing to correct. To pay, submit a new transaction.");
 
+    public static Refusal SettledGrant(TransactionId id) =>
+        Of(RefusalCode.AgainstGrant, $"Transaction '{id}' is a scheduled grant, which has no price. Post, void or replace it.");
+
     public static Refusal CorrectedGrant(TransactionId id) => Of(
         RefusalCode.AgainstGrant,
         $"Transaction '{id}' gave or ended a grant, and a correction would move permanent money. Reverse a part, or give another grant.");

@@ -46,6 +46,11 @@ internal sealed class SettlementRules
             return OrderRefusals.SettledRefund(Id);
         }
 
+        if (_reservation.Creation.Additions?.GrantChanges?.Any(change => change.Kind == GrantChangeKind.Given) == true)
+        {
+            return OrderRefusals.SettledGrant(Id);
+        }
+
         if (Id.AsSpan().Length > StepIds.MaxLength)
         {
             return OrderRefusals.LongId(Id);
