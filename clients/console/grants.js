@@ -50,7 +50,7 @@ export function grants({ ledger, rights }, { id, grants: all, asset, available }
  */
 export function grantChanges(ledger, { id, status, grantChanges: own, resolution, transfers, assets, reverses }) {
   const words = { given: 'Granted', drawn: reverses ? 'Taken back' : 'Spent', returned: 'Returned', lapsed: 'Expired' };
-  const ownWords = resolution || status === 'pending' ? { ...words, drawn: 'Reserved' } : words;
+  const ownWords = resolution || status === 'pending' ? { ...words, given: 'Scheduled', drawn: 'Reserved' } : words;
   const changes = [
     ...(own ?? []).map(one => ({ ...one, word: ownWords[one.kind] })),
     ...(resolution?.grantChanges ?? []).map(one => ({ ...one, word: words[one.kind] })),

@@ -49,7 +49,7 @@ public static class CommandSyntax
             CommitHold commit => commit.Transfers.Count == 0 ? "Nothing is posted." : ProblemOf(commit.Id),
             ReleaseHold release => ProblemOf(release.Id),
             CloseBooks close => ProblemOfDate(close.Before),
-            RaiseRevision => null,
+            RaiseRevision or RepeatRefusal => null,
             StateBalance state => state.Id == default ? "The account id is missing." : null,
             StateClosedBalance state => state.Id == default ? "The account id is missing." : ProblemOfDate(state.Before),
             SetChart set => Setting.IsValid(ChartDeclaration.SettingName, set.Declaration ?? "") ? null : Setting.Rule,
