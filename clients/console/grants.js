@@ -44,7 +44,7 @@ export function grants({ ledger, rights }, { id, grants: all, asset, available }
 }
 
 /**
- * A pending transaction has the draws that it reserved, and its resolution those that it posted.
+ * The resolution of a pending transaction has its draws. One that follows the rule of version 2.0 also has those that it reserved.
  * @param {string} ledger
  * @param {Api.Transaction} transaction
  */

@@ -30,6 +30,7 @@ public static class BugCatalog
         .. RuleBugs.All,
         .. GrantBugs.All,
         .. ChangedGrantBugs.All,
+        .. EstimateBugs.All,
         .. CardBugs.All,
         .. LimitBugs.All,
         .. CopyBugs.All,

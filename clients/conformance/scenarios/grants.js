@@ -38,9 +38,7 @@ export default [{
     await gives(['transactions.submitMany', [payment('top-up', '100'), grant('b', '50')]], [{ status: 201 }, { status: 201 }]);
     await proves('b', change('given', 'b', '50'));
 
-    const reserved = [change('drawn', 'a', '30'), change('drawn', 'b', '30')];
-    await gives(['transactions.reserve', { ...payment('job', '60', 'ada', 'sales'), timeout: 3600 }], { grantChanges: reserved });
-    await proves('job', ...reserved);
+    await gives(['transactions.reserve', { ...payment('job', '60', 'ada', 'sales'), timeout: 3600 }], { status: 'pending' });
     const grants = [{ transaction: 'a', left: '0', reserved: '30' }, { transaction: 'b', left: '20', reserved: '30' }];
     await gives(['accounts.get', 'ada'], { balance: '180', grants });
 

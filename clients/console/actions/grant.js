@@ -47,7 +47,7 @@ const endGrant = (ledger, grant) => ({
       isCurrent: unchanged(all, () => affected(ledger, grant)),
       shown: [
         comparison(grant, all, 'now'),
-        h('p', 'The amount left returns to the giver, and pending transactions keep what they reserved. You cannot undo this.'),
+        h('p', 'The amount left returns to the giver, except what open pending transactions still need. You cannot undo this.'),
       ],
     };
   },

@@ -38,7 +38,7 @@ promise('the form gives credit that expires, an account shows its grants, and a 
   await open.send('POST', '/ledgers/credits/transactions/job/post', { amounts: ['500'] });
   await open.send('POST', '/ledgers/credits/transactions/job/reverse', { id: 'back' });
   assert.match(await read(page, '/ledgers/credits/transactions/job'),
-    /Verified in this browser.*Reserved ada welcome .* 20\.00 EUR Spent ada welcome .* 5\.00 EUR/);
+    /Verified in this browser.*Spent ada welcome .* 5\.00 EUR/);
   assert.match(await user.follow('back'), /Verified in this browser.*Returned ada welcome .* 5\.00 EUR/);
 });
 
@@ -86,13 +86,15 @@ promise('a review subtracts the credit that returns to an ended grant', async ({
   const [pay, page] = [await newLedger('returning'), await visit(open)];
   const user = plain(page);
   await pay('top-up', '500');
-  await pay('plan', '', grant(50_00, '2099'));
-  await pay('running', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
+  await pay('plan', '', grant(30_00, '2099'));
   await pay('job', '', { transfers: [move('ada', 'cash', 35_00)] });
+  await pay('extra', '', grant(20_00, '2099'));
+  await pay('running', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
+  await open.send('PATCH', '/ledgers/returning/grants/extra', { expiresAt: 'now' });
   await open.send('PATCH', '/ledgers/returning/grants/plan', { expiresAt: 'now' });
 
   await read(page, '/ledgers/returning/transactions/running');
-  has(await user.press('Void'), '20.00 EUR returns to the grant plan, which has expired', '20.00 0.00 EUR 0.00');
+  has(await user.press('Void'), '20.00 EUR returns to the grant extra, which has expired', '20.00 0.00 EUR 0.00');
   await read(page, '/ledgers/returning/transactions/job');
   await user.press('Refund');
   await user.fill('Reason', 'The job failed');

@@ -5,8 +5,8 @@ namespace Synod.Client;
 /// <summary>A grant, which is a credit that expires. Its amounts are in minor units.</summary>
 /// <param name="Transaction">The transaction that gave it.</param>
 /// <param name="ExpiresAt">When its unspent part lapses.</param>
-/// <param name="Left">The amount that payments can still draw.</param>
-/// <param name="Reserved">The amount that pending transactions have drawn.</param>
+/// <param name="Left">The unspent amount that no pending transaction needs.</param>
+/// <param name="Reserved">The amount that pending transactions would draw if they were posted in full now.</param>
 public sealed record GrantDetails(TransactionId Transaction, Timestamp ExpiresAt, Amount Left, Amount Reserved)
 {
     /// <summary>The expiry that it was given with; null unless that differs from the present one.</summary>
@@ -19,8 +19,8 @@ public sealed record GrantDetails(TransactionId Transaction, Timestamp ExpiresAt
 /// <param name="Asset">That account's asset.</param>
 /// <param name="Transaction">The transaction that gave it.</param>
 /// <param name="ExpiresAt">When its unspent part lapses.</param>
-/// <param name="Left">The amount that payments can still draw.</param>
-/// <param name="Reserved">The amount that pending transactions have drawn.</param>
+/// <param name="Left">The unspent amount that no pending transaction needs.</param>
+/// <param name="Reserved">The amount that pending transactions would draw if they were posted in full now.</param>
 public sealed record GrantSummary(
     AccountId Account, Asset Asset, TransactionId Transaction, Timestamp ExpiresAt, Amount Left, Amount Reserved)
 {
