@@ -1,3 +1,5 @@
+using Synod.Server;
+
 namespace Synod.Cli.Tests;
 
 /// <summary>Grants in a mirror: a new one, and one that version 1.5 has written.</summary>
@@ -147,7 +149,8 @@ public sealed class MirroredGrantTests : IDisposable
     // A job holds all of the plan, which has ended, and a part of the extended pack. It has captured 30.
     private async Task<RunningServer> StartAsync(string to)
     {
-        var server = await RunningServer.StartAsync(_directory.Data);
+        // Only in format 12 does a reservation have draws of its own.
+        var server = await RunningServer.StartAsync(new ServerOptions(_directory.Data, "http://127.0.0.1:0") { MaxFormat = 12 });
         await RunAsync(
             server, "ledger create bank --shards 4 --together 1", "account open ada:gifts --asset EUR/2 --overdraft unlimited",
             "account open ada:credits --asset EUR/2", "account open ada:sales --asset EUR/2", "account open sales --asset EUR/2",
