@@ -39,6 +39,24 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_scheduled_payment_gives_its_grant_when_it_is_posted() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await ScheduleAsync("my:never", "2099-02").Refuses("422 against-grant");
+        await ScheduleAsync("my:next", "2099-01").Is(201, "status=pending", "grantChanges.*.kind=given", "grantChanges.*.pending=true");
+        await bank.PayAsync("my:early", 1, "", "my:ada", "my:bob").Refuses("422 insufficient-funds");
+        await bank.PostAsync("transactions/my:next/settle", """{"price": "40"}""").Refuses("422 against-grant");
+        await bank.PostAsync("transactions/my:next/void").Is(201);
+
+        await ScheduleAsync("my:due", "2020-01").Is(201);
+
+        await bank.GetAsync("transactions/my:due").Is(200, "status=posted", "resolution.grantChanges.*.kind=given");
+        await bank.GetAsync(Ada).Is(200, "balance=30", "grants.*.transaction=my:due");
+
+        Task<Answer> ScheduleAsync(string id, string start) =>
+            bank.SubmitAsync(Transaction(id, PostAt(start), Expiring("my:cash", "my:ada", "\"30\"", "2099-02")));
+    });
+
+    [ContractFact]
     public Task The_rest_of_a_grant_lapses_without_an_author() => RunAsync(Feature.Rules, Together, async bank =>
     {
         // The grant and the payment share a block. If the machine is too slow for the expiry, both are refused and get a later one.

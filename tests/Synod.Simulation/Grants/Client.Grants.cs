@@ -69,11 +69,12 @@ internal sealed partial class Client
         IsDone = true;
     });
 
-    // More grants expire at once than a block lapses, and payments arrive in between.
+    // More grants expire and begin at once than a block takes, and payments arrive in between.
     private async Task PayDuringBacklogAsync(Wallets wallets)
     {
         var expiry = ExpiryIn(0.1);
         await SendAsync([.. Several(() => NewGrant(wallets, expiry)), .. Several(() => NewGrant(wallets, expiry))]);
+        await SendAsync([.. Several(() => NewScheduledGrant(wallets, expiry))]);
         await _process.PassAsync(TimeSpan.FromMicroseconds(Math.Max(0, expiry.Microseconds - LedgerNow.Microseconds - 10_000)));
         await Task.WhenAll(Several(async () =>
         {
@@ -135,6 +136,7 @@ internal sealed partial class Client
         18 when PickChosen(one => wallets.IsNoted(one.Id) && one.Original is not null) is { } reversal =>
             NewNotedReversal(wallets, reversal.Id, reversal.Transfers),
         19 => NewSaleWithPoints(wallets),
+        20 or 21 => NewScheduledGrant(wallets, ExpiryIn(_random.Fraction())),
         _ => NewWalletPayment(wallets),
     };
 
@@ -168,6 +170,18 @@ internal sealed partial class Client
         var step = _random.Chance(0.5) ? 0 : 2 * ExpiryStep;
         TransferExpiry[] expiries = [.. transfers.Select((_, i) => new TransferExpiry(i, new Timestamp(expiry.Microseconds + (i * step))))];
         return wallets.Note(new SubmitTransaction(NewId(), transfers) { Expiries = expiries });
+    }
+
+    // The shortest may expire during a crash, before it is given.
+    private SubmitTransaction NewScheduledGrant(Wallets wallets, Timestamp start)
+    {
+        var number = _random.Below(wallets.Holders.Count);
+        var expiry = _random.Chance(0.3) ? wallets.AfterTheRun : new Timestamp(start.Microseconds + (_random.Between(1, 4) * ExpiryStep));
+        return wallets.Note(new SubmitTransaction(NewId(), new Transfer(wallets.Givers[number], wallets.Holders[number], NewAmount()))
+        {
+            Pending = new PendingTerms { PostAt = start },
+            Expiries = [new(0, expiry)],
+        });
     }
 
     private SubmitTransaction NewPlainPayment(Wallets wallets) => new(NewId(), NewSpending(wallets));

@@ -21,7 +21,8 @@ internal sealed class PlainEstimates
     public bool AreOn { get; private set; }
 
     /// <summary>True for the next entry if it makes an estimate.</summary>
-    public bool IsMadeBy(TransactionEntry entry) => AreOn && entry is TransactionReserved { Original: null } && _replaced?.HasDraws != true;
+    public bool IsMadeBy(TransactionEntry entry) =>
+        AreOn && entry is TransactionReserved { Original: null } && _replaced?.HasDraws != true && !PlainGrants.IsScheduledGrant(entry);
 
     public bool IsEstimate(TransactionId id) => _open.GetValueOrDefault(id)?.IsEstimate == true;
 

@@ -41,7 +41,7 @@ public sealed partial class PlainGrants(PlainBooks books)
     {
         CheckRefilled(entry);
         IReadOnlyList<GrantChange> recorded = [.. entry.Additions?.GrantChanges ?? Enumerable.Empty<GrantChange>()];
-        if (_grants.Count == 0 && recorded.Count == 0)
+        if (_grants.Count == 0 && recorded.Count == 0 && _promised.Count == 0)
         {
             FollowEstimates(entry);
             return;
@@ -58,6 +58,8 @@ public sealed partial class PlainGrants(PlainBooks books)
             TransactionPosted { IsLapse: true } lapse => [Lapse(lapse, recorded[0])],
             TransactionPosted { Additions.Capture: { } part } capture => Post(part.Reservation, capture.Transfers),
             TransactionEntry { Original: { } original } refund => Refund(refund, original),
+            TransactionEntry scheduled when IsScheduledGrant(scheduled) => Promise(scheduled, recorded),
+            ResolutionEntry end when _promised.ContainsKey(end.Id) => EndPromise(end),
             TransactionEntry estimate when _estimates.IsMadeBy(estimate) => Reserve(estimate),
             TransactionEntry payment => Pay(payment, recorded),
             ResolutionEntry end => End(end),
@@ -309,7 +311,7 @@ public sealed partial class PlainGrants(PlainBooks books)
     {
         switch (entry)
         {
-            case var _ when changes.Count == 0:
+            case var _ when changes.Count == 0 || IsScheduledGrant(entry):
                 break;
             case TransactionReserved pending:
                 _held[pending.Id] = changes;

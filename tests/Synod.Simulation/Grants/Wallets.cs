@@ -84,8 +84,10 @@ internal sealed class Wallets
     public BigInteger FinalBalanceOf(AccountId account, IReadOnlyList<Entry> chosen)
     {
         var noted = chosen.OfType<TransactionPosted>().Where(one => IsNoted(one.Id)).ToDictionary(one => one.Id);
+        var scheduled = chosen.OfType<PendingPosted>().Where(one => IsFunding(one.Id)).ToDictionary(one => one.Id);
+        var moves = noted.Keys.Concat(scheduled.Keys).SelectMany(MovesOf);
         var balance = BigInteger.Zero;
-        foreach (var (debit, credit, amount) in noted.Keys.SelectMany(MovesOf).Where(move => move.Lasts).Select(move => move.Transfer))
+        foreach (var (debit, credit, amount) in moves.Where(move => move.Lasts).Select(move => move.Transfer))
         {
             balance += credit == account ? amount.Value : UInt128.Zero;
             balance -= debit == account ? amount.Value : UInt128.Zero;
@@ -95,9 +97,10 @@ internal sealed class Wallets
 
         IEnumerable<Move> MovesOf(TransactionId id)
         {
-            if (noted[id].Reverses is not { } original)
+            if (noted.GetValueOrDefault(id)?.Reverses is not { } original)
             {
-                return _fundings[id].Transfers.Select((transfer, i) => new Move(transfer, Lasts(_fundings[id], i, chosen)));
+                var transfers = scheduled.GetValueOrDefault(id)?.Transfers ?? _fundings[id].Transfers;
+                return transfers.Select((transfer, i) => new Move(transfer, Lasts(_fundings[id], i, chosen)));
             }
 
             var amounts = noted[id].Additions?.Refund?.Now;

@@ -24,7 +24,7 @@ internal sealed partial class AuditBooks
         }
 
         _hasEstimates = true;
-        foreach (var open in _reserved.Values.Where(open => entry.Value == "all" && !_draws.ContainsKey(open.Id)))
+        foreach (var open in _reserved.Values.Where(open => entry.Value == "all" && !_draws.ContainsKey(open.Id) && !IsScheduledGrant(open)))
         {
             if (open.Original is not null)
             {
@@ -38,7 +38,7 @@ internal sealed partial class AuditBooks
     }
 
     private bool IsEstimate(TransactionEntry entry) =>
-        _hasEstimates && entry is TransactionReserved { Original: null } && _predecessor?.HadDraws != true;
+        _hasEstimates && entry is TransactionReserved { Original: null } && _predecessor?.HadDraws != true && !IsScheduledGrant(entry);
 
     /// <summary>Books a new transaction's effect on estimates, around its effect on grants.</summary>
     private string? BookWithEstimates(TransactionEntry entry, Func<string?> bookGrants)

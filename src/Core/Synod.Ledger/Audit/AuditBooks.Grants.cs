@@ -64,7 +64,7 @@ internal sealed partial class AuditBooks
             GrantExpiryChanged changed => ChangeExpiries(changed),
             GrantKept kept => Keep(kept),
             SettingChanged { Name: "rules/estimates", Value: "all" or "later" } setting => SwitchToEstimates(setting),
-            _ when _grants.Count == 0 && stated.Count == 0 && !_hasEstimates => null,
+            _ when _grants.Count == 0 && stated.Count == 0 && !_hasEstimates && _awaited.Count == 0 => null,
             TransactionPosted { Additions.Capture: { } capture } part => Spend(part, capture.Reservation, part.Transfers, stated),
             ResolutionEntry end => Spend(end, end.Id, (end as PendingPosted)?.Transfers, stated),
             TransactionPosted { IsLapse: true } lapse => Lapse(lapse, stated[0]),
@@ -111,6 +111,11 @@ internal sealed partial class AuditBooks
 
     private string? Pay(TransactionEntry entry, ValueList<GrantChange> stated)
     {
+        if (entry is TransactionReserved scheduled && IsScheduledGrant(scheduled))
+        {
+            return Promise(scheduled, stated);
+        }
+
         if (IsEstimate(entry))
         {
             // Whether the grants cover it follows once it is booked.
@@ -151,7 +156,7 @@ internal sealed partial class AuditBooks
 
             foreach (var given in expiries[i].Take(1))
             {
-                if (rest < amount.Value || entry is TransactionReserved || given.ExpiresAt <= entry.Timestamp || !MayHold(credit, debit))
+                if (rest < amount.Value || given.ExpiresAt <= entry.Timestamp || !MayHold(credit, debit))
                 {
                     return $"Its transfer {i} cannot be a grant.";
                 }
@@ -232,6 +237,11 @@ internal sealed partial class AuditBooks
         if (!_reserved.TryGetValue(id, out var reservation) || (posted is not null && !IsPart(posted, reservation.Transfers)))
         {
             return null;
+        }
+
+        if (IsScheduledGrant(reservation))
+        {
+            return EndPromise(entry, reservation, stated);
         }
 
         if (_estimateIds.Contains(id))

@@ -21,6 +21,9 @@ public sealed record StoreFeature(int Format, string Name)
     /// <summary>A debit limit of an account or a chart that warns at several shares.</summary>
     internal static StoreFeature SeveralThresholds { get; } = new(StoreFormats.WithBudgets, "a debit limit with several warnings");
 
+    /// <summary>A scheduled payment that gives a grant.</summary>
+    internal static StoreFeature ScheduledGrant { get; } = new(StoreFormats.WithBudgets, "a scheduled grant");
+
     /// <summary>The setting from which on a shard's limits warn of posted amounts and of refusals.</summary>
     internal static StoreFeature PostedWarnings { get; } = new(StoreFormats.WithBudgets, "a warning of posted debits or of a refusal");
 

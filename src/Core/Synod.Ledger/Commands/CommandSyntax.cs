@@ -12,8 +12,8 @@ public static class CommandSyntax
     /// <summary>The message for a reservation with formulas.</summary>
     public const string ComputedReservation = "A reservation has amounts, and no formulas.";
 
-    /// <summary>The message for a reservation with an expiry on a transfer.</summary>
-    public const string ExpiringReservation = "A pending transaction cannot give a grant. Give the grant when it begins.";
+    /// <summary>The message for a reservation that has an expiry on a transfer, and no date to post at.</summary>
+    public const string ExpiringReservation = "A pending transaction can give a grant only with postAt, the time at which it begins.";
 
     /// <summary>The message for an expiry on a transfer whose amount is computed.</summary>
     public const string ComputedGrant = "A transfer with an expiry needs a given amount, not a formula or a total.";
@@ -82,7 +82,7 @@ public static class CommandSyntax
     };
 
     private static string? ProblemOf(SubmitTransaction submit, IReadOnlyList<TransferExpiry> expiries) =>
-        submit.Pending is not null ? ExpiringReservation
+        submit.Pending is { PostAt: null } ? ExpiringReservation
         : expiries is not [{ Transfer: >= 0 }, ..] || expiries[^1].Transfer >= submit.Transfers.Count
             || expiries.Zip(expiries.Skip(1)).Any(pair => pair.First.Transfer >= pair.Second.Transfer)
             ? "Expiries name one or more of the transfers, in order and each once."

@@ -172,7 +172,7 @@ public sealed partial class BlockDraft
         }
 
         var income = new AccountSide(payer, IsDebit: account.NormalSide == NormalSide.Debit);
-        return Overlay.FirstDueOf(income, onlyScheduled: true);
+        return Overlay.FirstDueOf(income, DueSearch.Scheduled);
     }
 
     /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>
@@ -184,7 +184,7 @@ public sealed partial class BlockDraft
 
     private bool TryExpire(Reservation reservation)
     {
-        if (!TryLapseBefore(reservation))
+        if (!TryGiveBefore(reservation) || !TryLapseBefore(reservation))
         {
             return false;
         }

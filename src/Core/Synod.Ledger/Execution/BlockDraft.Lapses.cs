@@ -15,6 +15,9 @@ public sealed partial class BlockDraft
     /// <summary>The source of the ids of lapses. No id is looked up for a lapse, so clients must not be able to predict them.</summary>
     public RandomSource? Entropy { get; set; }
 
+    /// <summary>True if no account has a grant, or is scheduled to get one.</summary>
+    private bool HasNoGrants => Overlay.Grants.AreNone && Overlay.Pendings.Promised.AreNone;
+
     /// <summary>The grants that have lapsed after an entry of this block, each as it was before its lapse.</summary>
     /// <param name="index">The entry's position in the shard's tree.</param>
     public IEnumerable<(AccountId Holder, Grant Grant)> LapsesAfter(ulong index) => _lapses is null
@@ -51,7 +54,7 @@ public sealed partial class BlockDraft
     /// </summary>
     private bool TryLapseFor(Command command, History history)
     {
-        if (Overlay.Grants.AreNone || Overlay.IsSealed)
+        if (HasNoGrants || Overlay.IsSealed)
         {
             return true;
         }
@@ -86,7 +89,7 @@ public sealed partial class BlockDraft
 
     private TransferList? TransfersOfOpen(TransactionId id) => Overlay.Pendings.TryGetOpen(id, out var open) ? open.Transfers : null;
 
-    private bool TryCatchUp(AccountId id) => !IsBehind(id) || (TryExpireOnBothSides(id) && TryLapseOn(id));
+    private bool TryCatchUp(AccountId id) => TryGiveDue(id) && (!IsBehind(id) || (TryExpireOnBothSides(id) && TryLapseOn(id)));
 
     /// <summary>True if an account has grants, and one of them or one of its reservations is due.</summary>
     private bool IsBehind(AccountId id)
@@ -144,6 +147,11 @@ public sealed partial class BlockDraft
         if (entry is TransactionPosted { Reverses: not null, Additions.GrantChanges: { } returns } refund)
         {
             return CountExpired(returns, refund.Transfers, transfer => transfer.Credit);
+        }
+
+        if (entry is PendingPosted { Additions.GrantChanges: [{ Kind: GrantChangeKind.Given }, ..] gifts } scheduled)
+        {
+            return CountExpired(gifts, scheduled.Transfers, transfer => transfer.Credit);
         }
 
         if (Overlay.Grants.AreNone || entry is not ResolutionEntry end || !Overlay.Pendings.TryGetOpen(end.Id, out var open))
@@ -221,17 +229,20 @@ public sealed partial class BlockDraft
     /// <summary>True if a holder's due entries must precede a credit. Nothing is due in a draft on an undecided block.</summary>
     private bool MustCatchUp(AccountId id) => !Overlay.Grants.AreNone && _before is null && IsBehind(id);
 
+    /// <summary>True if an account has grants, or is scheduled to get one.</summary>
+    private bool MayDraw(AccountId id) => Overlay.Grants.Of(id).Count > 0 || Overlay.Pendings.Promised.HasHolder(id);
+
     /// <summary>True if a transaction of a batch debits an account that has grants, or credits a holder that must catch up.</summary>
     private bool InvolvesGrants(TransactionBatch transactions, int number)
     {
-        if (Overlay.Grants.AreNone)
+        if (HasNoGrants)
         {
             return false;
         }
 
         foreach (ref readonly var transfer in TransfersOf(transactions, number))
         {
-            if (Overlay.Grants.Of(transfer.Debit).Count > 0 || MustCatchUp(transfer.Credit))
+            if (MayDraw(transfer.Debit) || MustCatchUp(transfer.Credit))
             {
                 return true;
             }
@@ -243,14 +254,14 @@ public sealed partial class BlockDraft
     /// <summary>True if a transaction of a batch debits an account that has grants, and so is not a plain posting.</summary>
     private bool DebitsGrants(TransactionBatch transactions, int number)
     {
-        if (Overlay.Grants.AreNone)
+        if (HasNoGrants)
         {
             return false;
         }
 
         foreach (ref readonly var transfer in TransfersOf(transactions, number))
         {
-            if (Overlay.Grants.Of(transfer.Debit).Count > 0)
+            if (MayDraw(transfer.Debit))
             {
                 return true;
             }

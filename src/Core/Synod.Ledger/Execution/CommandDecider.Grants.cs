@@ -10,7 +10,12 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(Refusals.TransactionNotFound(change.Id));
         }
 
-        var given = GiftsOf(known.Creation);
+        if (overlay.Pendings.TryGetOpen(change.Id, out var open) && open.Gifts is not null)
+        {
+            return Decision.Refused(GrantRefusals.NotGivenYet(change.Id));
+        }
+
+        var given = GiftsOf(known);
         GrantKey[] selected = [.. given.Where(key => change.Account is null || key.Holder == change.Account).Distinct()];
         if (selected.Length == 0)
         {
@@ -46,9 +51,9 @@ internal readonly ref partial struct CommandDecider
     }
 
     /// <summary>The grants that a transaction gave.</summary>
-    private static IEnumerable<GrantKey> GiftsOf(TransactionEntry entry) =>
-        entry.Additions?.GrantChanges?.Where(change => change.Kind == GrantChangeKind.Given)
-            .Select(gift => GrantKey.Of(entry.Transfers[gift.Transfer].Credit, Grant.Of(gift)))
+    private static IEnumerable<GrantKey> GiftsOf(KnownTransaction known) =>
+        (known.Resolution ?? (Entry)known.Creation).Additions?.GrantChanges?.Where(change => change.Kind == GrantChangeKind.Given)
+            .Select(gift => GrantKey.Of(known.Creation.Transfers[gift.Transfer].Credit, Grant.Of(gift)))
         ?? [];
 
     /// <summary>

@@ -8,6 +8,18 @@ internal static class GrantRefusals
     public static Refusal Expired(int transfer, Timestamp expiry, Timestamp time) =>
         Against($"Transfer {transfer} would expire at {expiry}, and it is {time}. Give a later expiresAt.");
 
+    public static Refusal ExpiresBeforeStart(int transfer, Timestamp expiry, Timestamp start) =>
+        Against($"Transfer {transfer} would expire at {expiry}, and is given at {start}. Give an expiresAt after postAt.");
+
+    public static Refusal ReplacesPayment(TransactionId replaced) =>
+        Against($"A scheduled grant can replace only another one, and '{replaced}' gives no grant. Void that, and send this by itself.");
+
+    public static Refusal GiftInParts(TransactionId id) =>
+        Against($"'{id}' is a scheduled grant, which cannot be posted in parts. Post it once, with all or some of its amounts.");
+
+    public static Refusal NotGivenYet(TransactionId id) =>
+        Against($"The transaction '{id}' is pending, so it has given no grant yet. Void or replace it.");
+
     public static Refusal DebitNormal(AccountId id) =>
         Against($"The account '{id}' has the normal side debit. Give the grant to an account whose normal side is credit.");
 
@@ -52,7 +64,8 @@ internal static class GrantRefusals
 
     public static Refusal TooManyGrants(AccountId id) => new(
         RefusalCode.LimitReached,
-        $"The account '{id}' has the limit of {Grant.MaxGrantsPerAccount} grants. Wait until one is spent or lapses.");
+        $"The account '{id}' has the limit of {Grant.MaxGrantsPerAccount} grants. Scheduled ones count too. "
+        + "Wait until one is spent or lapses.");
 
     public static Refusal TooManyDraws(int draws) => new(
         RefusalCode.LimitReached,

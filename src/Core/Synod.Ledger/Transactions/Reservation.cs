@@ -19,6 +19,9 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     /// <summary>The remaining amounts that it drew from grants when it was made; null for none, and for every estimate.</summary>
     internal ValueList<GrantChange>? Draws { get; init; }
 
+    /// <summary>The grants that its posting gives, with their whole amounts; null for none.</summary>
+    internal ValueList<GrantChange>? Gifts { get; init; }
+
     /// <summary>True if its postings draw from no grant, although the shard's reservations are estimates.</summary>
     internal bool IsPermanentOnly { get; init; }
 
@@ -28,11 +31,14 @@ public sealed record Reservation(TransactionId Id, TransferList Transfers, Times
     internal ulong? MadeAt { get; init; }
 
     /// <summary>True if it is no estimate, even in a shard that has the <see cref="EstimateSwitch"/>.</summary>
-    internal bool HoldsParticularMoney => IsPermanentOnly || Draws is not null;
+    internal bool HoldsParticularMoney => IsPermanentOnly || Draws is not null || Gifts is not null;
 
     /// <summary>The sum of its remaining debits of an account.</summary>
-    internal UInt128 DebitsOf(AccountId id) =>
-        Transfers.Where(transfer => transfer.Debit == id).Aggregate(UInt128.Zero, (sum, transfer) => sum + transfer.Amount.Value);
+    internal UInt128 DebitsOf(AccountId id) => Transfers.DebitsOf(id);
+
+    /// <summary>The reservation with the grant changes that its entry lists, which are either draws or gifts.</summary>
+    internal Reservation Listing(ValueList<GrantChange>? changes) =>
+        changes is [{ Kind: GrantChangeKind.Given }, ..] ? this with { Gifts = changes } : this with { Draws = changes };
 
     /// <summary>The rest of it after a part is posted.</summary>
     /// <param name="part">The part's transfers, each with at most the remaining amount.</param>

@@ -101,8 +101,8 @@ internal sealed partial class BlockOverlay
     /// <summary>
     /// The first reservation of earlier blocks on a side of an account that is due, and that no freeze holds back; null for none.
     /// </summary>
-    public Reservation? FirstDueOf(AccountSide side, bool onlyScheduled = false) =>
-        Pendings.FirstDueOf(side, _mustEnd ??= FreezeRules.MustEnd, onlyScheduled);
+    public Reservation? FirstDueOf(AccountSide side, DueSearch kind = DueSearch.All) =>
+        Pendings.FirstDueOf(side, _mustEnd ??= FreezeRules.MustEnd, kind);
 
     private int FindCreated(TransactionId id, int hash)
     {

@@ -34,6 +34,8 @@ internal sealed partial class BlockOverlay
 
     public ReservationRules ReservationRules => new(this);
 
+    public ScheduledGrantRules ScheduledGrantRules => new(this);
+
     public TransactionRules TransactionRules => new(this);
 
     public TransferRules TransferRules => new(this);

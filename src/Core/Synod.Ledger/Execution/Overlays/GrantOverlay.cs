@@ -94,6 +94,9 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
         }
     }
 
+    /// <summary>Stages a change that the entry lists, and that alters no grant yet.</summary>
+    public void StageListed(in GrantChange change) => _changes.Add(change);
+
     /// <summary>Stages the new expiry of an unexpired grant. A spent one gets only its note.</summary>
     public void StageExpiry(AccountId holder, Grant grant, Timestamp expiry)
     {

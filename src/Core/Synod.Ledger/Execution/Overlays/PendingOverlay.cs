@@ -9,13 +9,16 @@ internal sealed class PendingOverlay(PendingBook pendings)
     private readonly List<PendingDraft> _touched = [];
 
     // For each account side, the current position of the search for due reservations.
-    private readonly Dictionary<(AccountSide Side, bool OnlyScheduled), IEnumerator<Reservation>> _searches = [];
+    private readonly Dictionary<(AccountSide Side, DueSearch Kind), IEnumerator<Reservation>> _searches = [];
 
     // The sums of ParticularDebitsOf that the block has changed; null for none.
     private Dictionary<AccountId, UInt128>? _particularDebits;
 
     /// <summary>The reservations that the block made, reduced or ended, in the order of first touch.</summary>
     public IReadOnlyList<PendingDraft> Touched => _touched;
+
+    /// <inheritdoc cref="PendingBook.Promised"/>
+    public PromisedGrants Promised { get; } = new(pendings.Promised);
 
     /// <inheritdoc cref="PendingBook.MayHaveRefunds"/>
     public bool MayHaveRefunds => pendings.MayHaveRefunds || _touched.Exists(draft => draft is { IsOpen: true, IsNewRefund: true });
@@ -54,13 +57,13 @@ internal sealed class PendingOverlay(PendingBook pendings)
     /// </summary>
     /// <param name="side">The side of the account.</param>
     /// <param name="isDue">Whether a reservation is due. Call <see cref="RestartSearches"/> if its result changes.</param>
-    /// <param name="onlyScheduled">True to skip the reservations that are released when they are due.</param>
-    public Reservation? FirstDueOf(AccountSide side, Func<Reservation, bool> isDue, bool onlyScheduled = false)
+    /// <param name="kind">The reservations to look at.</param>
+    public Reservation? FirstDueOf(AccountSide side, Func<Reservation, bool> isDue, DueSearch kind)
     {
-        if (!_searches.TryGetValue((side, onlyScheduled), out var search))
+        if (!_searches.TryGetValue((side, kind), out var search))
         {
-            search = pendings.Of(side).Where(reservation => !onlyScheduled || reservation.PostsWhenDue).GetEnumerator();
-            _searches.Add((side, onlyScheduled), search);
+            search = pendings.Of(side).Where(reservation => IsAmong(reservation, kind)).GetEnumerator();
+            _searches.Add((side, kind), search);
         }
 
         while (search.Current is not { } reservation || !isDue(reservation) || FindEnded(reservation.Id) is not null)
@@ -119,6 +122,13 @@ internal sealed class PendingOverlay(PendingBook pendings)
         }
     }
 
+    private static bool IsAmong(Reservation reservation, DueSearch kind) => kind switch
+    {
+        DueSearch.Scheduled => reservation.PostsWhenDue,
+        DueSearch.Gifts => reservation.Gifts is not null,
+        _ => true,
+    };
+
     private void CountParticular(Reservation reservation, bool isOpen)
     {
         if (!reservation.HoldsParticularMoney)
@@ -126,6 +136,7 @@ internal sealed class PendingOverlay(PendingBook pendings)
             return;
         }
 
+        Promised.Count(reservation, isOpen);
         _particularDebits ??= [];
         foreach (var (debit, _, amount) in reservation.Transfers)
         {
@@ -145,6 +156,18 @@ internal sealed class PendingOverlay(PendingBook pendings)
 
         return draft;
     }
+}
+
+/// <summary>The reservations that a search for due ones looks at.</summary>
+internal enum DueSearch
+{
+    All,
+
+    /// <summary>Those that are posted when they are due.</summary>
+    Scheduled,
+
+    /// <summary>Those of them that give a grant.</summary>
+    Gifts,
 }
 
 /// <summary>A reservation that a block made, reduced or ended.</summary>

@@ -4,7 +4,7 @@ namespace Synod.Ledger;
 /// An estimate is a reservation that holds an amount, and no particular money. Its postings draw from grants as a payment would, so the
 /// size of an estimate never decides which money pays (docs/internals/grants.md, "Estimates").
 /// </summary>
-/// <remarks>Pending refunds are no estimates, and nor are reservations that drew when they were made.</remarks>
+/// <remarks>Pending refunds and scheduled grants are no estimates, and nor are reservations that drew when they were made.</remarks>
 internal readonly struct EstimateRules(BlockOverlay block)
 {
     /// <summary>True once the shard has its <see cref="EstimateSwitch"/>.</summary>
@@ -16,7 +16,7 @@ internal readonly struct EstimateRules(BlockOverlay block)
 
     /// <summary>True for a new reservation that is an estimate. The successor of one with draws takes them over, and so is none.</summary>
     public bool IsEstimate(TransactionEntry? entry) =>
-        entry is TransactionReserved { Original: null } && block.Replaced?.Draws is null && AreOn;
+        entry is TransactionReserved { Original: null } && block.Replaced?.Draws is null && AreOn && !ScheduledGrantRules.IsMadeBy(entry);
 
     /// <summary>True for an open reservation that is an estimate.</summary>
     public bool IsEstimate(Reservation open) => !open.HoldsParticularMoney && AreOn;
@@ -31,7 +31,8 @@ internal readonly struct EstimateRules(BlockOverlay block)
 
         foreach (var account in block.Accounts.Staged)
         {
-            if (!account.Staged.DebitsPending.IsZero && Grants.StagedOf(account.Id).Count > 0)
+            // The ledger posts a scheduled grant by itself, and its holder may have reservations by then.
+            if (ScheduledGrantRules.IsMadeBy(staged) || (!account.Staged.DebitsPending.IsZero && Grants.StagedOf(account.Id).Count > 0))
             {
                 return new(block.Time, EstimateSwitch.Name, Pendings.MayHaveRefunds ? EstimateSwitch.Later : EstimateSwitch.All);
             }
@@ -60,13 +61,12 @@ internal readonly struct EstimateRules(BlockOverlay block)
     /// <summary>The reservation that the staged entry makes.</summary>
     /// <param name="index">The entry's position in the tree.</param>
     public Reservation ReservationOf(TransactionReserved entry, ulong index) =>
-        new(entry.Id, entry.Transfers, entry.Additions?.PostAt ?? entry.Expiry)
+        new Reservation(entry.Id, entry.Transfers, entry.Additions?.PostAt ?? entry.Expiry)
         {
             PostsWhenDue = entry.Additions?.PostAt is not null,
-            Draws = entry.Additions?.GrantChanges,
             IsPermanentOnly = entry.Original is not null && AreOn,
             MadeAt = block.KeepRules.MadeAtOf(entry, index),
-        };
+        }.Listing(entry.Additions?.GrantChanges);
 
     /// <summary>The sum of the estimates that debit a holder, after the committed entries.</summary>
     public UInt128 SumOf(AccountId holder) => AreOn ? SumOf(holder, block.Existing(holder).Totals.DebitsPending.Value) : 0;

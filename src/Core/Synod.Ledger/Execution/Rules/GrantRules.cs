@@ -76,7 +76,7 @@ internal readonly struct GrantRules(BlockOverlay block)
     public Refusal? StageTransfers(ReadOnlySpan<Transfer> transfers, TransactionEntry? entry)
     {
         var listed = entry?.Additions?.GrantChanges is { } changes ? changes.AsSpan() : default;
-        if (Grants.AreNone && listed.IsEmpty)
+        if (Grants.AreNone && listed.IsEmpty && block.Pendings.Promised.AreNone)
         {
             return null;
         }
@@ -103,7 +103,7 @@ internal readonly struct GrantRules(BlockOverlay block)
             block.EstimateRules.StageCover(account, isEstimate);
         }
 
-        return RefusalOfChanges(Grants.Changes) ?? CheckRoomForLapses();
+        return RefusalOfChanges(Grants.Changes) ?? CheckRoomForLapses(entry);
 
         static int CountOf(ReadOnlySpan<GrantChange> changes, int transfer)
         {
@@ -153,12 +153,31 @@ internal readonly struct GrantRules(BlockOverlay block)
             return end is null ? rest : reservation;
         }
 
-        if (!Grants.AreNone && block.EstimateRules.IsEstimate(reservation))
+        if (reservation.Gifts is { } gifts && end is PendingPosted posting)
+        {
+            block.ScheduledGrantRules.StagePosting(gifts, posting);
+        }
+        else if (!Grants.AreNone && block.EstimateRules.IsEstimate(reservation))
         {
             block.EstimateRules.StagePosting(reservation, posted, end);
         }
 
         return reservation;
+    }
+
+    /// <summary>Repays a grant's charge with an amount that returns to it. Returns the grant with the rest of that amount.</summary>
+    public Grant Return(AccountId holder, in GrantChange change, UInt128 amount, Timestamp date)
+    {
+        var grant = Grants.Find(holder, change);
+        var charge = amount == 0 ? UInt128.Zero : Grants.ChargeOf(holder, grant);
+        var repaid = UInt128.Min(amount, charge);
+        if (repaid > 0)
+        {
+            Grants.StageCharge(holder, grant, charge - repaid);
+        }
+
+        var isLate = grant.ExpiresAt <= Time && block.EstimateRules.AreOn;
+        return isLate ? grant.ReturnLate(amount - repaid, date) : grant.Return(amount - repaid, date);
     }
 
     /// <summary>Spends the draws that a reservation made at its start, in order, as far as its transfers are posted.</summary>
@@ -228,7 +247,9 @@ internal readonly struct GrantRules(BlockOverlay block)
             return tooNew ?? StageReversal(number, transfer, Grants.Find(transfer.Debit, reversed), FundsRules.IsPassedBy(entry));
         }
 
-        var permanent = entry is { Original: null } ? StageDebit(number, transfer, entry, inherited) : transfer.Amount.Value;
+        var permanent = entry is { Original: null } && !ScheduledGrantRules.IsMadeBy(entry)
+            ? StageDebit(number, transfer, entry, inherited)
+            : transfer.Amount.Value;
         if (block.StageAccount(transfer.Debit) is { } debit)
         {
             debit.TakesPermanentMoney |= permanent > 0;
@@ -247,7 +268,7 @@ internal readonly struct GrantRules(BlockOverlay block)
 
         return (entry, listed[0].Kind) switch
         {
-            (TransactionPosted { Reverses: null }, GrantChangeKind.Given) => StageGift(number, transfer, entry, listed[0].ExpiresAt),
+            ({ Original: null }, GrantChangeKind.Given) => StageGift(number, transfer, entry, listed[0].ExpiresAt),
             (TransactionPosted { Reverses: not null }, GrantChangeKind.Returned) => StageReturns(transfer, listed, entry.EffectiveAt),
             _ => null,
         };
@@ -307,6 +328,11 @@ internal readonly struct GrantRules(BlockOverlay block)
         if (RefusalOfParties(transfer.Credit, transfer.Debit) is { } refusal)
         {
             return refusal;
+        }
+
+        if (entry is TransactionReserved scheduled)
+        {
+            return block.ScheduledGrantRules.StagePromise(scheduled, given);
         }
 
         // An earlier transfer of the transaction may have given the same grant.
@@ -389,21 +415,6 @@ internal readonly struct GrantRules(BlockOverlay block)
         return null;
     }
 
-    /// <summary>Repays a grant's charge with an amount that returns to it. Returns the grant with the rest of that amount.</summary>
-    private Grant Return(AccountId holder, in GrantChange change, UInt128 amount, Timestamp date)
-    {
-        var grant = Grants.Find(holder, change);
-        var charge = amount == 0 ? UInt128.Zero : Grants.ChargeOf(holder, grant);
-        var repaid = UInt128.Min(amount, charge);
-        if (repaid > 0)
-        {
-            Grants.StageCharge(holder, grant, charge - repaid);
-        }
-
-        var isLate = grant.ExpiresAt <= Time && block.EstimateRules.AreOn;
-        return isLate ? grant.ReturnLate(amount - repaid, date) : grant.Return(amount - repaid, date);
-    }
-
     private Refusal? RefusalOfParties(AccountId holderId, AccountId giverId) =>
         !Accounts.TryGet(holderId, out var holder) ? GrantRefusals.Apart(holderId, block.Key)
         : !Accounts.TryGet(giverId, out var giver) ? GrantRefusals.Apart(giverId, block.Key)
@@ -423,13 +434,13 @@ internal readonly struct GrantRules(BlockOverlay block)
     }
 
     /// <summary>Checks that all lapses fit the totals of the staged accounts: a lapse must not fail.</summary>
-    private Refusal? CheckRoomForLapses()
+    private Refusal? CheckRoomForLapses(TransactionEntry? entry)
     {
         foreach (var account in Accounts.Staged)
         {
             var id = account.Id;
-            var left = new Amount(Grants.StagedOf(id).Left);
-            var given = new Amount(Grants.GivenBy(id));
+            var left = block.ScheduledGrantRules.AddRoomFor(new AccountSide(id, IsDebit: true), Grants.StagedOf(id).Left, entry);
+            var given = block.ScheduledGrantRules.AddRoomFor(new AccountSide(id, IsDebit: false), Grants.GivenBy(id), entry);
             if (!account.FitsDebit(left))
             {
                 block.Lacking = new AccountSide(id, IsDebit: true);

@@ -30,6 +30,11 @@ internal readonly struct ReservationRules(BlockOverlay block)
             return Refusals.AlreadyExpired(capture.Reservation);
         }
 
+        if (reservation.Gifts is not null)
+        {
+            return GrantRefusals.GiftInParts(reservation.Id);
+        }
+
         var left = reservation.Transfers;
         var part = entry.Transfers;
         if (left.Problem(part) is { } mismatch)

@@ -33,6 +33,9 @@ internal sealed class PendingBook
     /// </summary>
     public bool MayHaveRefunds => _possibleRefunds > 0;
 
+    /// <summary>The grants that they will give.</summary>
+    public PromisedGrants Promised { get; } = new();
+
     public Timestamp? NextExpiry => NextExpiryAfter(default);
 
     /// <summary>The earliest expiry after a time; null for none.</summary>
@@ -152,6 +155,7 @@ internal sealed class PendingBook
         _byExpiry = new LinkedLists<Timestamp>(_expiries);
         Bytes = 0;
         _possibleRefunds = 0;
+        Promised.Clear();
         _particularDebits.Clear();
         _particularDebits.TrimExcess();
         foreach (var row in open)
@@ -170,6 +174,7 @@ internal sealed class PendingBook
             return;
         }
 
+        Promised.Count(reservation, isOpen);
         foreach (var (debit, _, amount) in reservation.Transfers)
         {
             var sum = isOpen ? ParticularDebitsOf(debit) + amount.Value : ParticularDebitsOf(debit) - amount.Value;

@@ -148,6 +148,9 @@ public static partial class SnapshotCodec
         return count;
     }
 
+    private static bool HasValidGifts(Reservation reservation) => reservation.Gifts is not { } gifts
+        || (reservation.PostsWhenDue && gifts.All(one => one.Kind == GrantChangeKind.Given && one.Transfer < reservation.Transfers.Count));
+
     private static bool AreDrawsReserved(ShardState state)
     {
         var drawn = new Dictionary<GrantKey, UInt128>();

@@ -170,7 +170,7 @@ public static partial class SnapshotCodec
     // The versions above 9 are valid only for a state that needs them. A reader drops any other, and replays the whole chain.
     private static byte VersionOf(StateCopy state)
     {
-        if (state.HasWarningState || state.HasEstimateState)
+        if (state.HasWarningState || state.HasEstimateState || state.HasScheduledGrants)
         {
             return OfFormat13;
         }
@@ -233,7 +233,7 @@ public static partial class SnapshotCodec
             writer.EarlierEntry(reservation.LastCapture);
             if (version >= WithGrants)
             {
-                WriteDraws(ref writer, reservation.Draws);
+                WriteDraws(ref writer, reservation.Draws ?? reservation.Gifts);
             }
 
             if (version >= OfFormat13)
@@ -346,10 +346,18 @@ public static partial class SnapshotCodec
             {
                 PostsWhenDue = posts,
                 LastCapture = version >= WithChanges ? reader.EarlierEntry() : null,
-                Draws = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null,
+            };
+            var changes = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null;
+            reservation = reservation.Listing(changes) with
+            {
                 IsPermanentOnly = version >= OfFormat13 && reader.Flag(),
                 MadeAt = version >= OfFormat13 ? reader.EarlierEntry() : null,
             };
+            if (!HasValidGifts(reservation))
+            {
+                throw reader.Fault($"the reservation '{id}' cannot give these grants");
+            }
+
             if (state.PendingBook.TryGet(id, out _))
             {
                 throw reader.Fault($"the reservation '{id}' is there twice");

@@ -67,6 +67,8 @@ public sealed class StateCopy
 
     internal int LimitedCount => _limits.Length;
 
+    internal bool HasScheduledGrants => _pendings.Any(pending => pending.Reservation.Gifts is not null);
+
     internal bool HasWarningState => _limits.Any(account => account.Value.Any(counter => counter.HasWarningState));
 
     /// <summary>The counters of each account that has debit limits, in the order of their places.</summary>

@@ -66,7 +66,7 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         new(counters.Length * PerLimit, counters.Sum(counter => (long)counter.Open.Count) * PerCountedDebit, 0, 0);
 
     internal static long BytesOf(Reservation reservation) =>
-        BytesOfReservation(reservation.Id, reservation.Transfers) + (PerDraw * (reservation.Draws?.Count ?? 0));
+        BytesOfReservation(reservation.Id, reservation.Transfers) + (PerDraw * ((reservation.Draws ?? reservation.Gifts)?.Count ?? 0));
 
     /// <summary>The legs of a payment are held only for a moment, and do not count.</summary>
     internal static long BytesOf(Hold hold) => hold.IsPending ? BytesOfReservation(hold.Id, hold.Transfers) : 0;
@@ -85,7 +85,8 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
             bytes += BytesOfAccount(account.Id, chart);
         }
 
-        var given = entry.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
+        // A scheduled grant has found its room when it was reserved.
+        var given = (entry as TransactionEntry)?.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
         return bytes + (given * PerGrant) + entry switch
         {
             AccountOpened account => BytesOfAccount(account.Id, chart),
