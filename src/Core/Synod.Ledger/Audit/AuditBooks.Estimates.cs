@@ -24,7 +24,8 @@ internal sealed partial class AuditBooks
         }
 
         _hasEstimates = true;
-        foreach (var open in _reserved.Values.Where(open => entry.Value == "all" && !_draws.ContainsKey(open.Id) && !IsScheduledGrant(open)))
+        var withoutGrants = _reserved.Values.Where(open => !_draws.ContainsKey(open.Id) && !IsScheduledGrant(open));
+        foreach (var open in withoutGrants.Where(_ => entry.Value == "all"))
         {
             if (open.Original is not null)
             {

@@ -64,7 +64,7 @@ internal sealed partial class AuditBooks
             GrantExpiryChanged changed => ChangeExpiries(changed),
             GrantKept kept => Keep(kept),
             SettingChanged { Name: "rules/estimates", Value: "all" or "later" } setting => SwitchToEstimates(setting),
-            _ when _grants.Count == 0 && stated.Count == 0 && !_hasEstimates && _awaited.Count == 0 => null,
+            _ when _grants.Count == 0 && stated.Count == 0 && !_hasEstimates && _promises.Count == 0 => null,
             TransactionPosted { Additions.Capture: { } capture } part => Spend(part, capture.Reservation, part.Transfers, stated),
             ResolutionEntry end => Spend(end, end.Id, (end as PendingPosted)?.Transfers, stated),
             TransactionPosted { IsLapse: true } lapse => Lapse(lapse, stated[0]),

@@ -4,7 +4,7 @@ namespace Synod.Ledger;
 internal sealed partial class AuditBooks
 {
     // The open reservations that will give a grant, by its holder.
-    private readonly Dictionary<AccountId, List<TransactionReserved>> _awaited = [];
+    private readonly Dictionary<AccountId, List<TransactionReserved>> _promises = [];
 
     // The time of the newest block that may have begun or ended a freeze.
     private Timestamp _freezesChangedAt;
@@ -15,7 +15,7 @@ internal sealed partial class AuditBooks
         (entry.Additions?.GrantChanges ?? NoChanges).Where(change => change.Kind == GrantChangeKind.Given);
 
     /// <summary>Checks an entry before it is booked: no payer of it may still await a grant that is due.</summary>
-    private string? AwaitedProblem(Entry entry)
+    private string? PromiseProblem(Entry entry)
     {
         if (entry is AccountChanged or SettingChanged)
         {
@@ -23,7 +23,7 @@ internal sealed partial class AuditBooks
         }
 
         // A transaction with pastFreeze opens the giver only for a moment, and its scheduled grant stays held back.
-        if (_awaited.Count == 0 || _freezesChangedAt == entry.Timestamp)
+        if (_promises.Count == 0 || _freezesChangedAt == entry.Timestamp)
         {
             return null;
         }
@@ -37,7 +37,7 @@ internal sealed partial class AuditBooks
         };
 
         // One that was made in this block may have found no room for its posting.
-        return debits.SelectMany(transfer => _awaited.GetValueOrDefault(transfer.Debit) ?? [])
+        return debits.SelectMany(transfer => _promises.GetValueOrDefault(transfer.Debit) ?? [])
             .Where(gift => gift.Additions!.PostAt <= entry.Timestamp && gift.Timestamp < entry.Timestamp && !PaysFromFrozen(gift))
             .Select(gift => $"It debits an account before its due grant '{gift.Id}' is given.")
             .FirstOrDefault();
@@ -56,8 +56,8 @@ internal sealed partial class AuditBooks
             }
 
             expected.Add(new GrantChange(gift.Transfer, GrantChangeKind.Given, entry.Id, gift.ExpiresAt, giver, amount));
-            _awaited.TryAdd(holder, []);
-            _awaited[holder].Add(entry);
+            _promises.TryAdd(holder, []);
+            _promises[holder].Add(entry);
         }
 
         return Differ(expected, stated);
@@ -75,10 +75,10 @@ internal sealed partial class AuditBooks
         foreach (var gift in GiftsOf(promise))
         {
             var holder = promise.Transfers[gift.Transfer].Credit;
-            _awaited[holder].Remove(promise);
-            if (_awaited[holder] is [])
+            _promises[holder].Remove(promise);
+            if (_promises[holder] is [])
             {
-                _awaited.Remove(holder);
+                _promises.Remove(holder);
             }
 
             if (entry is PendingPosted posted && posted.Transfers[gift.Transfer].Amount is { IsZero: false } amount)

@@ -39,7 +39,7 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         var refunded = entry is ResolutionEntry end ? _reserved.GetValueOrDefault(end.Id)?.Original : null;
         var audited = new AuditedEntry(new EntryReference(position, leaf), entry) { EndsRefundOf = refunded };
         var problem = history.Add(audited, bytes) ?? DeletionProblem(entry) ?? ReplacementProblem(entry) ?? TermsProblem(entry, position);
-        return problem ?? BookLimits(entry) ?? CountDebits(entry) ?? AwaitedProblem(entry) ?? BookGrants(entry) ?? entry switch
+        return problem ?? BookLimits(entry) ?? CountDebits(entry) ?? PromiseProblem(entry) ?? BookGrants(entry) ?? entry switch
         {
             ShardOpened opened => Begin(opened),
             AccountOpened opened => Open(opened),
