@@ -16,6 +16,7 @@ public class SeededBugTests
     [InlineData("follower-takes-a-block-early")]
     [InlineData("witness-counts-twice")]
     [InlineData("ended-reservation-replaced")]
+    [InlineData("estimate-uses-up-the-warning")]
     [InlineData("revocation-skipped")]
     [InlineData("equal-texts-both-win")]
     [InlineData("cursor-compares-only-sizes")]

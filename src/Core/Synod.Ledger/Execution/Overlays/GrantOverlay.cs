@@ -76,10 +76,10 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
     /// <summary>Begins an entry.</summary>
     public void Begin()
     {
+        _changes.Clear();
         if (!_entry.IsEmpty)
         {
             _entry.Clear();
-            _changes.Clear();
         }
     }
 
