@@ -4,8 +4,7 @@
 import { fact, h } from './dom.js';
 import { amount, dateAndTime } from './format.js';
 import { toTransaction } from './links.js';
-import { accountsOf } from './lookup.js';
-import { isGrant, sum } from './payment.js';
+import { sum } from './payment.js';
 import { table } from './table.js';
 
 const SOON_DAYS = 30;
@@ -45,35 +44,13 @@ export function grants({ ledger, rights }, { id, grants: all, asset, available }
 }
 
 /**
- * False if a correction could turn a grant into permanent money, or charge permanent money for what a grant has paid. The latter happens
- * if the reversal returns to an expired grant, and lapses. A spent grant may have been ended, which no read shows.
- * @param {string} ledger
- * @param {Api.Transaction} transaction
- */
-export async function keepsGrants(ledger, transaction) {
-  const { grantChanges: own, resolution, transfers, reverses } = transaction;
-  const draws = (resolution ? resolution.grantChanges : own) ?? [];
-  if (draws.length === 0) {
-    return true;
-  }
-
-  if (isGrant(transaction) || reverses) {
-    return false;
-  }
-
-  const accounts = await accountsOf(ledger, draws.map(draw => transfers[draw.transfer].debit));
-  return draws.every(draw => accounts.get(transfers[draw.transfer].debit)?.grants?.some(grant =>
-    grant.transaction === draw.transaction && (grant.originalExpiresAt ?? grant.expiresAt) === draw.expiresAt && !isExpired(grant)));
-}
-
-/**
- * A pending transaction has the draws that it reserved, and its resolution those that it posted.
+ * The resolution of a pending transaction has its draws. One that follows the rule of version 2.0 also has those that it reserved.
  * @param {string} ledger
  * @param {Api.Transaction} transaction
  */
 export function grantChanges(ledger, { id, status, grantChanges: own, resolution, transfers, assets, reverses }) {
   const words = { given: 'Granted', drawn: reverses ? 'Taken back' : 'Spent', returned: 'Returned', lapsed: 'Expired' };
-  const ownWords = resolution || status === 'pending' ? { ...words, drawn: 'Reserved' } : words;
+  const ownWords = resolution || status === 'pending' ? { ...words, given: 'Scheduled', drawn: 'Reserved' } : words;
   const changes = [
     ...(own ?? []).map(one => ({ ...one, word: ownWords[one.kind] })),
     ...(resolution?.grantChanges ?? []).map(one => ({ ...one, word: words[one.kind] })),

@@ -20,7 +20,7 @@ declare namespace Api {
   type Ledger = Schemas['Ledger'];
   type LedgerWithHeads = Schemas['LedgerWithHeads'];
   /** The terms of a limit, of any period. */
-  type LimitTerms = Pick<DebitLimit, 'amount' | 'startDay' | 'warnAtPercent'> & { per: string };
+  type LimitTerms = Pick<DebitLimit, 'amount' | 'startDay' | 'warnAtPercent' | 'warnAtPercents'> & { per: string };
   type ListedGrant = GrantList['grants'][number];
   type MovedTransaction = Schemas['MovedTransaction'];
   type Problem = Schemas['ItemProblem'] & { status: number };
@@ -111,6 +111,20 @@ type Review = Omit<Deed, 'title' | 'to'> & {
   /** Asked when the user confirms. If it is false, the dialog sends nothing and shows a new review. */
   isCurrent?: () => Promise<boolean>;
 };
+
+/** What an order has charged, with its corrections and without its refunds. */
+interface Price {
+  /** Its first transaction. */
+  order: Api.Transaction;
+  reference: string;
+  /** The number of its corrections. */
+  revision: number;
+  moves: Move[];
+  /** The amounts that reversals with the ending `/reversal` have taken off. The ledger counts those as refunds. */
+  lowered: Move[];
+  /** The ids of its refunds and corrections. */
+  amendments: string[];
+}
 
 /** True for a refusal after which the dialog reviews its form again. */
 type Recheck = (refusal: { type?: string }) => boolean;

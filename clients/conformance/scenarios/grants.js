@@ -11,6 +11,18 @@ const change = (kind, transaction, amount) => ({ transfer: 0, kind, transaction,
 const signed = one => ({ ...one, giver: 'bank', expiresAt: `${Date.parse(EXPIRIES[one.transaction])}000` });
 
 export default [{
+  name: 'a grant is given on a schedule, or cancelled before',
+  async run({ gives, fails }) {
+    const ahead = (id, amount) => ({ ...grant(id, amount), postAt: '2099-01-01' });
+    await gives(['transactions.reserve', ahead('a', '30')], { status: 'pending', grantChanges: [{ kind: 'given', pending: true }] });
+    await gives(['transactions.reserve', ahead('b', '50')]);
+    await fails(['transactions.submit', payment('early', '1', 'ada', 'sales')], { code: 'insufficient-funds' });
+
+    await gives(['transactions.void', 'b'], { status: 'voided' });
+    await gives(['transactions.post', 'a'], { resolution: { grantChanges: [change('given', 'a', '30')] } });
+    await gives(['accounts.get', 'ada'], { balance: '30', grants: [{ transaction: 'a', left: '30' }] });
+  },
+}, {
   name: 'grants are given, spent, refunded and proven',
   async run({ gives, fails, send }) {
     const keys = await gives(['keys']);
@@ -26,9 +38,7 @@ export default [{
     await gives(['transactions.submitMany', [payment('top-up', '100'), grant('b', '50')]], [{ status: 201 }, { status: 201 }]);
     await proves('b', change('given', 'b', '50'));
 
-    const reserved = [change('drawn', 'a', '30'), change('drawn', 'b', '30')];
-    await gives(['transactions.reserve', { ...payment('job', '60', 'ada', 'sales'), timeout: 3600 }], { grantChanges: reserved });
-    await proves('job', ...reserved);
+    await gives(['transactions.reserve', { ...payment('job', '60', 'ada', 'sales'), timeout: 3600 }], { status: 'pending' });
     const grants = [{ transaction: 'a', left: '0', reserved: '30' }, { transaction: 'b', left: '20', reserved: '30' }];
     await gives(['accounts.get', 'ada'], { balance: '180', grants });
 

@@ -38,7 +38,7 @@ promise('the form gives credit that expires, an account shows its grants, and a 
   await open.send('POST', '/ledgers/credits/transactions/job/post', { amounts: ['500'] });
   await open.send('POST', '/ledgers/credits/transactions/job/reverse', { id: 'back' });
   assert.match(await read(page, '/ledgers/credits/transactions/job'),
-    /Verified in this browser.*Reserved ada welcome .* 20\.00 EUR Spent ada welcome .* 5\.00 EUR/);
+    /Verified in this browser.*Spent ada welcome .* 5\.00 EUR/);
   assert.match(await user.follow('back'), /Verified in this browser.*Returned ada welcome .* 5\.00 EUR/);
 });
 
@@ -86,28 +86,34 @@ promise('a review subtracts the credit that returns to an ended grant', async ({
   const [pay, page] = [await newLedger('returning'), await visit(open)];
   const user = plain(page);
   await pay('top-up', '500');
-  await pay('plan', '', grant(50_00, '2099'));
-  await pay('running', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
+  await pay('plan', '', grant(30_00, '2099'));
   await pay('job', '', { transfers: [move('ada', 'cash', 35_00)] });
+  await pay('extra', '', grant(20_00, '2099'));
+  await pay('running', '', { transfers: [move('ada', 'cash', 20_00)], pending: {} });
+  await open.send('PATCH', '/ledgers/returning/grants/extra', { expiresAt: 'now' });
   await open.send('PATCH', '/ledgers/returning/grants/plan', { expiresAt: 'now' });
 
   await read(page, '/ledgers/returning/transactions/running');
-  has(await user.press('Void'), '20.00 EUR returns to the grant plan, which has expired', '20.00 0.00 EUR 0.00');
+  has(await user.press('Void'), '20.00 EUR returns to the grant extra, which has expired', '20.00 0.00 EUR 0.00');
   await read(page, '/ledgers/returning/transactions/job');
   await user.press('Refund');
   await user.fill('Reason', 'The job failed');
   has(await user.press('Review'), 'ada gets 5.00 EUR back', '30.00 EUR returns to the grant plan', '20.00 25.00 EUR 5.00');
 });
 
-promise('a payment is corrected only while the grant that paid it lasts', async ({ visit }) => {
+promise('a correction does not draw again what was paid, and returns permanent money first', async ({ visit }) => {
   const [pay, page] = [await newLedger('correcting'), await visit(open)];
-  await pay('plan', '', grant(50_00, '2099-02-01'));
+  const user = plain(page);
+  await pay('top-up', '', { transfers: [move('cash', 'ada', 5_00)] });
+  await pay('plan', '', grant(15_00, '2099-02-01'));
   await pay('job', '', { transfers: [move('ada', 'cash', 20_00)] });
-  for (const [expiresAt, buttons] of [['2099-03-01', ['Refund', 'Correct', 'Update metadata']], ['now', ['Refund', 'Update metadata']]]) {
-    await open.send('PATCH', '/ledgers/correcting/grants/plan', { expiresAt });
-    await read(page, '/ledgers/correcting/transactions/job');
-    assert.deepEqual(await page.locator('[aria-haspopup=dialog]').allInnerTexts(), buttons);
-  }
+  await pay('later', '', grant(30_00, '2099-03-01'));
+  await read(page, '/ledgers/correcting/transactions/job');
+  await user.press('Correct');
+  await user.fill('Amount', '18');
+  await user.press('Review');
+  has(await user.confirm('Correct to 18.00 EUR'), 'as you confirmed them');
+  assert.deepEqual((await open.send('GET', '/ledgers/correcting/accounts/ada')).grants.map(one => one.left), ['3000']);
 });
 
 promise('a used grant is taken back past the overdraft', async ({ visit }) => {

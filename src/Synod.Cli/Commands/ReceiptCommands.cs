@@ -254,6 +254,7 @@ internal static class ReceiptText
             + (reserved.Original is { } original ? $", as a refund of {original}" : ""),
         MetadataChanged changed => $"the metadata of transaction {changed.Id} was changed: revision {changed.Revision}",
         GrantExpiryChanged changed => $"the expiry of grants of transaction {changed.Id} was changed to {changed.ExpiresAt}",
+        GrantKept kept => $"the expired grant {kept.Id} of account {kept.Grant.Holder} is kept for open reservations: nothing moved",
         PendingPosted posted => $"the reservation {posted.Id} was posted",
         PendingVoided { ReplacedBy: { } successor } replaced => $"the reservation {replaced.Id} was replaced by {successor}",
         PendingVoided voided => $"the reservation {voided.Id} was voided: nothing moved",
@@ -269,6 +270,8 @@ internal static class ReceiptText
         DayBegun day => $"a day for debit limits begins, and ends at {day.DayEndsAt}",
         LimitPeriodSet set => $"the {LimitPeriods.NameOf(set.Per)} of the debit limit of account {set.Id} ends at {set.EndsAt}",
         LimitsPassed passed => $"transaction {passed.Id} passes debit limits, and does not count",
+        LimitWarned { Limit: { HasRefused: true } limit } =>
+            $"the debit limit of account {limit.Account} for the {LimitPeriods.NameOf(limit.Per)} has refused a transaction",
         LimitWarned warned => $"account {warned.Limit.Account} is near its debit limit for the {LimitPeriods.NameOf(warned.Limit.Per)}",
         BooksClosed closed => $"the books were closed before {closed.Before}",
         SettingChanged changed => $"the setting {changed.Name} was changed",
@@ -299,6 +302,7 @@ internal static class ReceiptText
         TransactionAborted aborted => aborted.Id.Value,
         MetadataChanged changed => changed.Id.Value,
         GrantExpiryChanged changed => changed.Id.Value,
+        GrantKept kept => kept.Id.Value,
         _ => null,
     };
 

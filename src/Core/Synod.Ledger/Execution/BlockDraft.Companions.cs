@@ -13,13 +13,19 @@ public sealed partial class BlockDraft
     /// <summary>The entries around one that has just passed its trial; null if it needs none.</summary>
     private Companions? CompanionsOf(Entry entry, in Decision decision, Account[] missing, List<AccountId>? frozen)
     {
-        var limits = Overlay.StagedLimits is { NeedsEntries: true } staged ? staged : null;
+        var limits = Overlay.Limits.Staged is { NeedsEntries: true } staged ? staged : null;
         if (missing is [] && frozen is null or [] && limits is null && decision is { Release: null, Following: null })
         {
             return null;
         }
 
-        var companions = new Companions([], [.. limits?.Warnings ?? [], .. decision.Following ?? []]);
+        var companions = new Companions([], []);
+        if (limits is { Warnings: [_, ..] warnings })
+        {
+            AddWarnings(companions, warnings);
+        }
+
+        companions.After.AddRange(decision.Following ?? []);
         foreach (var account in missing)
         {
             AddOpening(companions, account);
@@ -49,7 +55,7 @@ public sealed partial class BlockDraft
         var index = NextIndex + (ulong)companions.Before.Count;
         var opening = new AccountOpened(Timestamp, account.Id, account.Asset, account.NormalSide, account.Overdraft, null);
         companions.Before.Add(opening);
-        if (Overlay.DefaultLimitsOf(opening, index) is { } limits)
+        if (Overlay.ChartRules.DefaultLimitsOf(opening, index) is { } limits)
         {
             companions.Before.Add(limits);
         }
@@ -58,12 +64,7 @@ public sealed partial class BlockDraft
     private void AddUnfreezing(Companions companions, AccountId id)
     {
         var index = NextIndex + (ulong)companions.Before.Count;
-        var account = Overlay.Existing(id);
-        var unfreezing = new AccountChanged(
-            Timestamp, id, account.Revision + 1, account.Change?.Index ?? account.OpenedAt, account.Overdraft, AccountStatus.Open, null)
-        {
-            DebitLimits = Overlay.LimitsOf(id),
-        };
+        var unfreezing = Overlay.AccountRules.NextRevisionOf(id) with { Status = AccountStatus.Open };
         companions.Before.Add(unfreezing);
         companions.After.Add(unfreezing with { Revision = unfreezing.Revision + 1, Before = index, Status = AccountStatus.Frozen });
     }

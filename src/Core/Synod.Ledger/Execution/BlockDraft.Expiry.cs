@@ -91,7 +91,7 @@ public sealed partial class BlockDraft
     }
 
     private bool TryExpireIfDue(TransactionId id) =>
-        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !Overlay.MustEnd(reservation) || TryExpire(reservation);
+        !Overlay.Pendings.TryGetOpen(id, out var reservation) || !Overlay.FreezeRules.MustEnd(reservation) || TryExpire(reservation);
 
     private bool TryExpireOnBothSides(AccountId id) =>
         TryExpireOn(new AccountSide(id, IsDebit: true)) && TryExpireOn(new AccountSide(id, IsDebit: false));
@@ -118,13 +118,18 @@ public sealed partial class BlockDraft
     /// <returns>False if the block has no room for that, or allows no more expiries.</returns>
     private bool TryStage(Command command, Entry entry, PendingVoided? release, List<AccountId>? frozen, out Refusal? refusal)
     {
-        var passesLimits = ExtendedOptions.IsPastLimits(command) || Overlay.OnlyPassesThroughLimits(command, entry);
+        var passesLimits = ExtendedOptions.IsPastLimits(command) || Overlay.DebitRules.OnlyPassesThroughLimits(command, entry);
         for (var limit = 1; ; limit *= 2)
         {
             refusal = Overlay.StageOnTrial(entry, release, frozen, passesLimits, Calendar);
             if (refusal?.Code == RefusalCode.DayNotBegun && StageNextDay() is { } day)
             {
                 return TryAppendWithoutAuthor(day) && TryStage(command, entry, release, frozen, out refusal);
+            }
+
+            if (refusal is null && Overlay.EstimateRules.SwitchBefore(entry) is { } estimates)
+            {
+                return TrySwitchToEstimates(estimates) && TryStage(command, entry, release, frozen, out refusal);
             }
 
             if (refusal is null || _isNothingDue)
@@ -167,31 +172,36 @@ public sealed partial class BlockDraft
         }
 
         var income = new AccountSide(payer, IsDebit: account.NormalSide == NormalSide.Debit);
-        return Overlay.FirstDueOf(income, onlyScheduled: true);
+        return Overlay.FirstDueOf(income, DueSearch.Scheduled);
     }
 
     /// <summary>Stages the entry that begins the block's day; null without a calendar, and at the end of time.</summary>
     private DayBegun? StageNextDay()
     {
-        var day = Overlay.Ends.At(Timestamp, Calendar) is { } ends ? new DayBegun(Timestamp, ends.Day, ends.Month) : null;
+        var day = Overlay.Limits.Ends.At(Timestamp, Calendar) is { } ends ? new DayBegun(Timestamp, ends.Day, ends.Month) : null;
         return day is not null && Overlay.Stage(day) is null ? day : null;
     }
 
     private bool TryExpire(Reservation reservation)
     {
-        if (!TryLapseBefore(reservation))
+        if (!TryGiveBefore(reservation) || !TryLapseBefore(reservation))
         {
             return false;
         }
 
-        var entry = Overlay.EndOfDue(reservation);
+        Entry entry = Overlay.ReservationRules.EndOfDue(reservation);
         var touched = Overlay.Grants.Touched.Length;
         Overlay.Stage(entry);
-        if (!HasRoomWithLapses(entry, Metadata.None, companions: null) || !TryAppend(entry, Metadata.None, default, out _))
+        entry = Overlay.GrantRules.WithDraws(entry);
+        var companions = CompanionsOf(entry, decision: default, missing: [], frozen: null);
+        var isReady = HasRoomWithLapses(entry, Metadata.None, companions)
+            && (companions is null || TryPrecede(entry, Metadata.None, companions));
+        if (!isReady || !TryAppend(entry, Metadata.None, default, out _))
         {
             return false;
         }
 
+        companions?.After.ForEach(AppendAccepted);
         LapseTouched(touched);
         return true;
     }

@@ -15,6 +15,9 @@ public sealed partial class BlockDraft
     /// <summary>The source of the ids of lapses. No id is looked up for a lapse, so clients must not be able to predict them.</summary>
     public RandomSource? Entropy { get; set; }
 
+    /// <summary>True if no account has a grant, or is scheduled to get one.</summary>
+    private bool HasNoGrants => Overlay.Grants.AreNone && Overlay.Pendings.Promised.AreNone;
+
     /// <summary>The grants that have lapsed after an entry of this block, each as it was before its lapse.</summary>
     /// <param name="index">The entry's position in the shard's tree.</param>
     public IEnumerable<(AccountId Holder, Grant Grant)> LapsesAfter(ulong index) => _lapses is null
@@ -51,7 +54,7 @@ public sealed partial class BlockDraft
     /// </summary>
     private bool TryLapseFor(Command command, History history)
     {
-        if (Overlay.Grants.AreNone || Overlay.IsSealed)
+        if (HasNoGrants || Overlay.IsSealed)
         {
             return true;
         }
@@ -64,6 +67,7 @@ public sealed partial class BlockDraft
             PrepareTransaction prepare => prepare.Transfers,
             ReverseTransaction reverse => Overlay.Find(reverse.Reverses, history)?.Creation.Transfers,
             PostPending post => TransfersOfOpen(post.Id),
+            CapturePending capture => TransfersOfOpen(capture.Reservation),
             VoidPending @void => TransfersOfOpen(@void.Id),
             _ => null,
         };
@@ -85,7 +89,7 @@ public sealed partial class BlockDraft
 
     private TransferList? TransfersOfOpen(TransactionId id) => Overlay.Pendings.TryGetOpen(id, out var open) ? open.Transfers : null;
 
-    private bool TryCatchUp(AccountId id) => !IsBehind(id) || (TryExpireOnBothSides(id) && TryLapseOn(id));
+    private bool TryCatchUp(AccountId id) => TryGiveDue(id) && (!IsBehind(id) || (TryExpireOnBothSides(id) && TryLapseOn(id)));
 
     /// <summary>True if an account has grants, and one of them or one of its reservations is due.</summary>
     private bool IsBehind(AccountId id)
@@ -101,9 +105,22 @@ public sealed partial class BlockDraft
         bool HasDueReservation(bool isDebit) => Overlay.FirstDueOf(new AccountSide(id, isDebit)) is not null;
     }
 
-    /// <summary>Lapses the due grants that a reservation is about to release to, so that their rest keeps the date of the expiry.</summary>
+    /// <summary>Lapses the due grants of a reservation's payers before it ends, so that their rest keeps the date of the expiry.</summary>
     private bool TryLapseBefore(Reservation due) =>
-        due.Draws is not { } draws || Overlay.IsSealed || draws.All(draw => TryLapseOn(due.Transfers[draw.Transfer].Debit));
+        Overlay.Grants.AreNone || Overlay.IsSealed || due.Transfers.All(transfer => TryLapseOn(transfer.Debit));
+
+    /// <summary>Appends the entry that makes the shard's reservations estimates. Returns false if the block has no room.</summary>
+    private bool TrySwitchToEstimates(SettingChanged entry)
+    {
+        StageAccepted(entry);
+        if (!TryAppendWithoutAuthor(entry))
+        {
+            return false;
+        }
+
+        NoteStagedFeature();
+        return true;
+    }
 
     /// <summary>
     /// False if an entry must wait for the next block, because the lapses that it causes might not fit into this one. An empty block takes
@@ -132,9 +149,19 @@ public sealed partial class BlockDraft
             return CountExpired(returns, refund.Transfers, transfer => transfer.Credit);
         }
 
-        return entry is ResolutionEntry end && Overlay.Pendings.TryGetOpen(end.Id, out var open) && open.Draws is { } draws
+        if (entry is PendingPosted { Additions.GrantChanges: [{ Kind: GrantChangeKind.Given }, ..] gifts } scheduled)
+        {
+            return CountExpired(gifts, scheduled.Transfers, transfer => transfer.Credit);
+        }
+
+        if (Overlay.Grants.AreNone || entry is not ResolutionEntry end || !Overlay.Pendings.TryGetOpen(end.Id, out var open))
+        {
+            return 0;
+        }
+
+        return open.Draws is { } draws
             ? CountExpired(draws, open.Transfers, transfer => transfer.Debit)
-            : 0;
+            : open.Transfers.Select(transfer => transfer.Debit).Distinct().Sum(holder => Overlay.Grants.Of(holder).ListKept().Length);
     }
 
     private int CountExpired(ValueList<GrantChange> changes, TransferList transfers, Func<Transfer, AccountId> holderOf) =>
@@ -170,13 +197,20 @@ public sealed partial class BlockDraft
         return true;
     }
 
+    /// <summary>Appends the next entry that a due grant needs: first the amount that it keeps, and then the lapse of its rest.</summary>
     private bool TryLapse(AccountId holder, Grant due)
     {
+        if (Overlay.KeepRules.KeepOf(holder, due) is { } kept)
+        {
+            StageAccepted(kept);
+            return TryAppendWithoutAuthor(kept);
+        }
+
         var entropy = Entropy
             ?? throw new InvalidOperationException($"A grant of '{holder}' is due, and the draft has no {nameof(Entropy)}.");
         Span<byte> random = stackalloc byte[16];
         entropy(random);
-        var lapse = Overlay.LapseOf(holder, due, TransactionId.Parse("lapse:" + Convert.ToHexStringLower(random)));
+        var lapse = Overlay.GrantRules.LapseOf(holder, due, TransactionId.Parse("lapse:" + Convert.ToHexStringLower(random)));
         if (Overlay.Stage(lapse) is { } refusal)
         {
             throw new InvalidOperationException($"The lapse of the grant '{due.Transaction}' is refused. {refusal.Detail}");
@@ -195,17 +229,20 @@ public sealed partial class BlockDraft
     /// <summary>True if a holder's due entries must precede a credit. Nothing is due in a draft on an undecided block.</summary>
     private bool MustCatchUp(AccountId id) => !Overlay.Grants.AreNone && _before is null && IsBehind(id);
 
+    /// <summary>True if an account has grants, or is scheduled to get one.</summary>
+    private bool MayDraw(AccountId id) => Overlay.Grants.Of(id).Count > 0 || Overlay.Pendings.Promised.HasHolder(id);
+
     /// <summary>True if a transaction of a batch debits an account that has grants, or credits a holder that must catch up.</summary>
     private bool InvolvesGrants(TransactionBatch transactions, int number)
     {
-        if (Overlay.Grants.AreNone)
+        if (HasNoGrants)
         {
             return false;
         }
 
         foreach (ref readonly var transfer in TransfersOf(transactions, number))
         {
-            if (Overlay.Grants.Of(transfer.Debit).Count > 0 || MustCatchUp(transfer.Credit))
+            if (MayDraw(transfer.Debit) || MustCatchUp(transfer.Credit))
             {
                 return true;
             }
@@ -217,14 +254,14 @@ public sealed partial class BlockDraft
     /// <summary>True if a transaction of a batch debits an account that has grants, and so is not a plain posting.</summary>
     private bool DebitsGrants(TransactionBatch transactions, int number)
     {
-        if (Overlay.Grants.AreNone)
+        if (HasNoGrants)
         {
             return false;
         }
 
         foreach (ref readonly var transfer in TransfersOf(transactions, number))
         {
-            if (Overlay.Grants.Of(transfer.Debit).Count > 0)
+            if (MayDraw(transfer.Debit))
             {
                 return true;
             }

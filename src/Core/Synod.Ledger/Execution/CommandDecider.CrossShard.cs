@@ -36,12 +36,11 @@ internal readonly ref partial struct CommandDecider
     {
         var closing = overlay.Closing;
         var reached = close.IsSettled ? closing.SettledBefore : closing.Before;
-        if (close.Before > reached)
-        {
-            return Decision.Try(new BooksClosed(Time, close.Before, close.IsSettled));
-        }
 
-        return close.Before == reached ? Decision.Repeated(closing.Index) : Decision.Refused(Refusals.ClosedFurther(reached));
+        // A later closing includes this one.
+        return close.Before <= reached
+            ? Decision.Repeated(closing.Index)
+            : Decision.Try(new BooksClosed(Time, close.Before, close.IsSettled));
     }
 
     /// <summary>The entry that creates a transaction, if the other shards' votes are valid.</summary>
@@ -90,12 +89,12 @@ internal readonly ref partial struct CommandDecider
             return Decision.Refused(Refusals.Undecided(prepare.Id, problem.TrimEnd('.')));
         }
 
-        if (prepare is { IsPending: true, SkipsEmptySource: false } && overlay.RefusalOfEmptySource(prepare) is { } refusal)
+        if (prepare is { IsPending: true, SkipsEmptySource: false } && overlay.TransferRules.RefusalOfEmptySource(prepare) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
 
-        if (!prepare.IsReversal && overlay.FindDebitedHolder(prepare.Transfers) is { } holder)
+        if (!prepare.IsReversal && overlay.GrantRules.FindDebitedHolder(prepare.Transfers) is { } holder)
         {
             return Decision.Refused(GrantRefusals.DrawApart(holder, prepare.Home));
         }

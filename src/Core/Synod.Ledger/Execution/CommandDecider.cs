@@ -25,6 +25,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         ChangeGrant change => Decide(change),
         OpenAccount open => Decide(open),
         ChangeAccount change => Decide(change),
+        RaiseRevision raise => Decision.Try(overlay.AccountRules.NextRevisionOf(raise.Id)),
+        RepeatRefusal repeat => Decision.Refused(LimitRefusals.Repeated(repeat.Limit)),
         CreateLedger create => Decide(create),
         ChangeLedgerState change => Decide(change),
         ChangeShardState change => Decide(change),
@@ -64,7 +66,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.ReplacedRefund(replaced));
         }
 
-        if (reservation.IsDue(Time) && !overlay.MustEnd(reservation))
+        if (reservation.IsDue(Time) && !overlay.FreezeRules.MustEnd(reservation))
         {
             return Decision.Refused(Refusals.ReplacedOverdue(replaced));
         }
@@ -75,9 +77,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.Captured(reservation));
         }
 
-        if (submit.IfRemaining is { } read && !read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount)))
+        if (RefusalOfRemaining(reservation, submit.IfRemaining) is { } changed)
         {
-            return Decision.Refused(Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]));
+            return Decision.Refused(changed);
         }
 
         // Formulas and totals read the balances after the release.
@@ -93,6 +95,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             overlay.EndTrial();
         }
     }
+
+    private Refusal? RefusalOfRemaining(Reservation reservation, IReadOnlyList<Amount>? read) =>
+        read is null || read.SequenceEqual(reservation.Transfers.Select(transfer => transfer.Amount))
+            ? null
+            : Refusals.RemainingChanged(reservation, read, [.. reservation.Transfers.Select(overlay.AssetOf)]);
 
     private Decision DecideNew(SubmitTransaction submit, Agreement? agreement, ValueList<Amount>? estimates)
     {
@@ -127,7 +134,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return NotOpen(post.Id);
         }
 
-        if (RefusalOfPart(reservation, post.Amounts, post.Total) is { } refusal)
+        if ((RefusalOfRemaining(reservation, post.IfRemaining) ?? RefusalOfPart(reservation, post.Amounts, post.Total)) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
@@ -201,7 +208,9 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
     {
         if (overlay.Pendings.TryGetOpen(@void.Id, out var reservation))
         {
-            return Decision.Try(VoidOf(reservation));
+            return RefusalOfRemaining(reservation, @void.IfRemaining) is { } changed
+                ? Decision.Refused(changed)
+                : Decision.Try(VoidOf(reservation));
         }
 
         return Ended(@void.Id, out _) is { Entry: PendingVoided { ReplacedBy: null } } ended
@@ -270,7 +279,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
 
     // Skips a date in the future or in a closed period: staging the entry refuses it for that reason.
     private Refusal? RefusalOfRefundDate(Timestamp? effectiveAt, KnownTransaction? original) =>
-        calendar is not null && original is not null && effectiveAt is { } date && overlay.RefusalOfDate(date) is null
+        calendar is not null && original is not null && effectiveAt is { } date && overlay.DateRules.RefusalOf(date) is null
             ? RefundDates.RefusalOf(date, original.Creation, original.Resolution, calendar)
             : null;
 

@@ -3,8 +3,22 @@ namespace Synod.Ledger;
 /// <summary>The messages of the refusals that concern grants. Each names the rule and the alternative.</summary>
 internal static class GrantRefusals
 {
+    public static Refusal SecondSwitch { get; } = Against("The shard's reservations are estimates already.");
+
     public static Refusal Expired(int transfer, Timestamp expiry, Timestamp time) =>
         Against($"Transfer {transfer} would expire at {expiry}, and it is {time}. Give a later expiresAt.");
+
+    public static Refusal ExpiresBeforeStart(int transfer, Timestamp expiry, Timestamp start) =>
+        Against($"Transfer {transfer} would expire at {expiry}, and is given at {start}. Give an expiresAt after postAt.");
+
+    public static Refusal ReplacesPayment(TransactionId replaced) =>
+        Against($"A scheduled grant can replace only another one, and '{replaced}' gives no grant. Void that, and send this by itself.");
+
+    public static Refusal GiftInParts(TransactionId id) =>
+        Against($"'{id}' is a scheduled grant, which cannot be posted in parts. Post it once, with all or some of its amounts.");
+
+    public static Refusal NotGivenYet(TransactionId id) =>
+        Against($"The transaction '{id}' is pending, so it has given no grant yet. Void or replace it.");
 
     public static Refusal DebitNormal(AccountId id) =>
         Against($"The account '{id}' has the normal side debit. Give the grant to an account whose normal side is credit.");
@@ -50,7 +64,8 @@ internal static class GrantRefusals
 
     public static Refusal TooManyGrants(AccountId id) => new(
         RefusalCode.LimitReached,
-        $"The account '{id}' has the limit of {Grant.MaxGrantsPerAccount} grants. Wait until one is spent or lapses.");
+        $"The account '{id}' has the limit of {Grant.MaxGrantsPerAccount} grants. Scheduled ones count too. "
+        + "Wait until one is spent or lapses.");
 
     public static Refusal TooManyDraws(int draws) => new(
         RefusalCode.LimitReached,
@@ -81,6 +96,9 @@ internal static class GrantRefusals
 
     public static Refusal NoLapse(AccountId holder, Grant grant) =>
         Against($"It is not the lapse that is due for the grant '{grant.Transaction}' of '{holder}'.");
+
+    public static Refusal NoKeep(GrantKept entry) =>
+        Against($"It is not the amount that the grant '{entry.Id}' of '{entry.Grant.Holder}' keeps for open reservations.");
 
     public static Refusal NoReturn(int transfer) => Against($"Transfer {transfer} cannot return these amounts to grants.");
 

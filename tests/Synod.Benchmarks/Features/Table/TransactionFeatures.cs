@@ -75,6 +75,19 @@ internal static class TransactionFeatures
         Submit("transaction: pay from many grants", t => new(t.NewId, new Transfer(Credits, Shop, new Amount(100)))),
         Submit("transaction: pay backdated", t => t.Books.Move(t.New, Cash, Saver) with { EffectiveAt = MidYear }),
         Submit("transaction: reserve", t => t.Books.Reserve(t.New, Seller)),
+        Submit("transaction: schedule a grant", ScheduledGrant) with
+        {
+            Before = t => t.SubmitAsync(new OpenAccount(WalletOf(t), Euro)),
+        },
+        Submit("transaction: pay past a limit's threshold", t => new(t.NewId, new Transfer(WalletOf(t), Cash, new Amount(60)))) with
+        {
+            Before = OpenLimitedAsync,
+        },
+        Submit("transaction: refused by a limit that warns", t => new(t.NewId, new Transfer(WalletOf(t), Cash, new Amount(101)))) with
+        {
+            Before = OpenLimitedAsync,
+            IsRefused = true,
+        },
         new("transaction: post", "PostTransaction")
         {
             Before = ReserveAsync,
@@ -97,6 +110,31 @@ internal static class TransactionFeatures
             Client = t => t.Client.VoidAsync(t.Ledger, t.NewId),
             Grain = t => t.Grain.SubmitAsync([new VoidPending(t.NewId)], default),
             Cli = t => $"transaction void {t.New}",
+        },
+        new("transaction: settle below the estimate", "SettleTransaction")
+        {
+            Before = ReserveAsync,
+            Http = t => t.Post($"transactions/{t.New}/settle", new { price = "1" }),
+            Client = t => t.Client.SettleAsync(t.Ledger, new SettlePending(t.NewId, new Amount(1))),
+            Grain = t => t.Grain.SettleAsync(new SettlePending(t.NewId, new Amount(1)), default),
+            Cli = t => $"transaction settle {t.New} --price 0.01",
+        },
+        new("transaction: settle above the estimate", "SettleTransaction")
+        {
+            Before = t => t.SubmitAsync(PaySaver(t, 1) with { Pending = new PendingTerms(null) }),
+            Http = t => t.Post($"transactions/{t.New}/settle", new { price = "2" }),
+            Client = t => t.Client.SettleAsync(t.Ledger, new SettlePending(t.NewId, new Amount(2))),
+            Grain = t => t.Grain.SettleAsync(new SettlePending(t.NewId, new Amount(2)), default),
+        },
+        new("transaction: correct", "CorrectTransaction")
+        {
+            Before = t => t.SubmitAsync(PaySaver(t, 2)),
+            Http = t => t.Post(
+                $"transactions/{t.New}/correct",
+                new { transfers = new[] { new { debit = $"{Cash}", credit = $"{Saver}", amount = "1" } } }),
+            Client = t => t.Client.CorrectAsync(t.Ledger, new CorrectTransaction(t.NewId, PaySaver(t, 1).Transfers)),
+            Grain = t => t.Grain.CorrectAsync(new CorrectTransaction(t.NewId, PaySaver(t, 1).Transfers), preview: false, default),
+            Cli = t => $"transaction correct {t.New} --amounts 0.01",
         },
         new("transaction: reverse", "ReverseTransaction")
         {
@@ -165,7 +203,24 @@ internal static class TransactionFeatures
         Grain = t => t.Grain.SubmitAsync([transaction(t)], default),
     };
 
+    private static AccountId WalletOf(Turn t) => t.Books.NameOnShardOf(Cash, t.New);
+
+    private static SubmitTransaction ScheduledGrant(Turn t) => t.Books.Move(t.New, Cash, WalletOf(t)) with
+    {
+        Pending = new PendingTerms { PostAt = Timestamp.From(GrantExpiry.ToDateTimeOffset().AddMonths(-1)) },
+        Expiries = [new TransferExpiry(0, GrantExpiry)],
+    };
+
+    private static async Task OpenLimitedAsync(Turn t)
+    {
+        var limit = new DebitLimit(LimitPeriod.Month, new Amount(100)) { WarnAtPercents = [50, 80, 100] };
+        await t.SubmitAsync(new OpenAccount(WalletOf(t), Euro) { Overdraft = Overdraft.Unlimited });
+        await t.Setup.ChangeAccountAsync(t.Ledger, new ChangeAccount(WalletOf(t), Revision: 0) { DebitLimits = [limit] });
+    }
+
     private static Task ReserveAsync(Turn t) => t.SubmitAsync(t.Books.Reserve(t.New, Seller));
+
+    private static SubmitTransaction PaySaver(Turn t, ulong amount) => new(t.NewId, new Transfer(Cash, Saver, new Amount(amount)));
 
     private static CapturePending Capture(Turn t) => new(TransactionId.Parse($"{t.New}-part"), t.NewId, [new Amount(1)]);
 

@@ -34,6 +34,9 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
     /// <summary>The records of the staged entry.</summary>
     public ReadOnlySpan<GrantChange> Changes => CollectionsMarshal.AsSpan(_changes);
 
+    /// <summary>False once the staged entry has the most draws. A posting cannot be refused, so it then takes permanent money.</summary>
+    public bool HasRoomForDraw => _changes.Count < Grant.MaxDrawsPerTransaction;
+
     /// <summary>An account's grants after the committed entries.</summary>
     public AccountGrants Of(AccountId holder) =>
         _trial?.Holders.GetValueOrDefault(holder) ?? (_block.Holders.TryGetValue(holder, out var grants) ? grants : book.Of(holder));
@@ -73,10 +76,10 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
     /// <summary>Begins an entry.</summary>
     public void Begin()
     {
+        _changes.Clear();
         if (!_entry.IsEmpty)
         {
             _entry.Clear();
-            _changes.Clear();
         }
     }
 
@@ -90,6 +93,9 @@ internal sealed class GrantOverlay(GrantBook book, Timestamp time)
             _changes.Add(change);
         }
     }
+
+    /// <summary>Stages a change that the entry lists, and that alters no grant yet.</summary>
+    public void StageListed(in GrantChange change) => _changes.Add(change);
 
     /// <summary>Stages the new expiry of an unexpired grant. A spent one gets only its note.</summary>
     public void StageExpiry(AccountId holder, Grant grant, Timestamp expiry)

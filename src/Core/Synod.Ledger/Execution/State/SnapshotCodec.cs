@@ -12,7 +12,7 @@ public static partial class SnapshotCodec
     // changes of the signer, version 4 no "together", version 5 no consortium among its ledgers, and version 6 no change of the acceptors.
     // Version 7 has no reservations that are posted at a date, version 8 no deletions, version 9 no grants, version 10 no changed
     // grants and no notes, version 11 no debit limits, version 12 only the limits of 1.9, and version 13 no ledger with marked event ids.
-    // All of them are read.
+    // Version 14 has only the state of store format 12. All of them are read.
     private const byte WithoutHolds = 1;
     private const byte WithHolds = 2;
     private const byte WithChanges = 3;
@@ -27,6 +27,7 @@ public static partial class SnapshotCodec
     private const byte WithLimits = 12;
     private const byte WithExtendedLimits = 13;
     private const byte WithMarkedIds = 14;
+    private const byte OfFormat13 = 15;
 
     // A snapshot is written in pieces: for a million accounts it is larger than the accounts in memory.
     private const int PieceBytes = 1 << 16;
@@ -85,7 +86,7 @@ public static partial class SnapshotCodec
 
         if (version >= WithLimits)
         {
-            WriteLimits(ref writer, state);
+            WriteLimits(ref writer, state, version);
         }
 
         writer.Flush();
@@ -108,7 +109,7 @@ public static partial class SnapshotCodec
     {
         using var input = new SnapshotInput(snapshot);
         var reader = new ByteReader(default, "a snapshot", input);
-        var version = reader.Version(WithoutHolds, WithMarkedIds);
+        var version = reader.Version(WithoutHolds, OfFormat13);
 
         var head = BlockHeader.Decode(reader.Bytes16());
         var state = new ShardState(head.Shard);
@@ -169,6 +170,11 @@ public static partial class SnapshotCodec
     // The versions above 9 are valid only for a state that needs them. A reader drops any other, and replays the whole chain.
     private static byte VersionOf(StateCopy state)
     {
+        if (state.HasWarningState || state.HasEstimateState || state.HasScheduledGrants)
+        {
+            return OfFormat13;
+        }
+
         if (state.Ledgers.Any(ledger => ledger.Entry.MarksEventIds))
         {
             return WithMarkedIds;
@@ -227,7 +233,13 @@ public static partial class SnapshotCodec
             writer.EarlierEntry(reservation.LastCapture);
             if (version >= WithGrants)
             {
-                WriteDraws(ref writer, reservation.Draws);
+                WriteDraws(ref writer, reservation.Draws ?? reservation.Gifts);
+            }
+
+            if (version >= OfFormat13)
+            {
+                writer.Flag(reservation.IsPermanentOnly);
+                writer.EarlierEntry(reservation.MadeAt);
             }
         }
     }
@@ -334,8 +346,18 @@ public static partial class SnapshotCodec
             {
                 PostsWhenDue = posts,
                 LastCapture = version >= WithChanges ? reader.EarlierEntry() : null,
-                Draws = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null,
             };
+            var changes = version >= WithGrants && reader.Flag() ? EntryCodec.ReadGrantChanges(ref reader) : null;
+            reservation = reservation.Listing(changes) with
+            {
+                IsPermanentOnly = version >= OfFormat13 && reader.Flag(),
+                MadeAt = version >= OfFormat13 ? reader.EarlierEntry() : null,
+            };
+            if (!HasValidGifts(reservation))
+            {
+                throw reader.Fault($"the reservation '{id}' cannot give these grants");
+            }
+
             if (state.PendingBook.TryGet(id, out _))
             {
                 throw reader.Fault($"the reservation '{id}' is there twice");

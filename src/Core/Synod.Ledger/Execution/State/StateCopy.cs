@@ -67,11 +67,19 @@ public sealed class StateCopy
 
     internal int LimitedCount => _limits.Length;
 
+    internal bool HasScheduledGrants => _pendings.Any(pending => pending.Reservation.Gifts is not null);
+
+    internal bool HasWarningState => _limits.Any(account => account.Value.Any(counter => counter.HasWarningState));
+
     /// <summary>The counters of each account that has debit limits, in the order of their places.</summary>
     internal IEnumerable<KeyValuePair<int, LimitCounter[]>> Limits => _limits.OrderBy(account => account.Key);
 
     /// <summary>True if a grant has another expiry than it was given with.</summary>
     internal bool HasChangedGrants => Array.Exists(_grants, holder => holder.Value.ChangedCount > 0);
+
+    /// <summary>True if a grant keeps an amount, or a reservation has a value that only a shard with estimates sets.</summary>
+    internal bool HasEstimateState => Array.Exists(_grants, holder => holder.Value.Kept > 0)
+        || Array.Exists(_pendings, pending => pending.Reservation is { IsPermanentOnly: true } or { MadeAt: not null });
 
     internal IReadOnlyList<(LedgerCreated Entry, ulong Position)> Ledgers { get; }
 

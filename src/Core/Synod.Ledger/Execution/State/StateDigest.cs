@@ -14,9 +14,11 @@ internal static class StateDigest
     private const byte StatusTag = 0x53;
     private const byte GrantTag = 0x47;
     private const byte OriginalExpiryTag = 0x4F;
+    private const byte KeepTag = 0x4B;
     private const byte NoteTag = 0x4E;
     private const byte LimitTag = 0x4C;
     private const byte ExtendedLimitTag = 0x58;
+    private const byte WarningTag = 0x57;
 
     // The input of the hash is not kept, and may have a megabyte. It goes through a buffer that fits the CPU cache.
     private const int PieceBytes = 1 << 14;
@@ -100,6 +102,14 @@ internal static class StateDigest
         writer.Time(grant.ReturnedAt);
     }
 
+    /// <summary>Writes the amount that a grant keeps, as digests and snapshots have it.</summary>
+    public static void WriteKeep(ref ByteWriter writer, GrantKeep keep)
+    {
+        writer.U64(keep.Position);
+        writer.Amount(new Amount(keep.Amount));
+        writer.Amount(new Amount(keep.Needed));
+    }
+
     /// <summary>Writes the note of a grant, as digests and snapshots have it.</summary>
     public static void WriteNote(ref ByteWriter writer, GrantKey key, GrantNote note)
     {
@@ -118,6 +128,13 @@ internal static class StateDigest
         writer.Amount(counter.Extra);
         writer.Flag(counter.HasWarned);
         writer.U32(counter.ResetRevision);
+    }
+
+    /// <summary>Writes the values of a debit limit that version 2.0 lacks, as digests and snapshots have them.</summary>
+    public static void WriteWarningState(ref ByteWriter writer, LimitCounter counter)
+    {
+        writer.U8((byte)counter.WarnedPercent);
+        writer.Time(counter.RefusedAt);
     }
 
     /// <summary>Reads an account record.</summary>
@@ -168,6 +185,12 @@ internal static class StateDigest
                     writer.U8(ExtendedLimitTag);
                     WriteExtendedState(ref writer, counter);
                 }
+
+                if (counter.HasWarningState)
+                {
+                    writer.U8(WarningTag);
+                    WriteWarningState(ref writer, counter);
+                }
             }
         }
     }
@@ -183,6 +206,12 @@ internal static class StateDigest
             {
                 writer.U8(OriginalExpiryTag);
                 writer.Time(original);
+            }
+
+            if (grant.Keep is { } keep)
+            {
+                writer.U8(KeepTag);
+                WriteKeep(ref writer, keep);
             }
         }
 
