@@ -274,4 +274,4 @@ groups:
         expr: time() - synod_mirror_up_to_date_timestamp_seconds > 600
         annotations:
           summary: "The mirror of {{ $labels.ledger }} has not been up to date for ten minutes"
-          action: "Read the last message of synod mirror, and start it again."
+          action: "Read the last messages of synod mirror, and start it again if it has ended."

@@ -113,7 +113,9 @@ internal sealed record StatedBalance(ulong Index, string Timestamp, string Balan
 internal sealed record ProvenPosting(ulong Index, string Timestamp, string EffectiveAt, string Transaction, string Debits, string Credits);
 
 /// <summary>How much was written to bring a mirror up to date.</summary>
-internal sealed record MirrorReport(string Ledger, string To, long Blocks, long Accounts, long Transactions);
+/// <param name="Problems">For a pattern, the ledgers that could not be copied, each with the reason; null for a named ledger.</param>
+internal sealed record MirrorReport(
+    string Ledger, string To, long Blocks, long Accounts, long Transactions, IReadOnlyDictionary<string, string>? Problems);
 
 /// <summary>The result of an export.</summary>
 internal sealed record ExportReport(string Ledger, string File, int Shards, ulong Blocks, long Bytes);

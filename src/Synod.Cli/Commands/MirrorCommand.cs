@@ -1,15 +1,17 @@
 using System.CommandLine;
 using System.Data.Common;
+using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary><c>synod mirror</c>: keeps the ledger in the tables of a database (docs/guides/mirror.md).</summary>
+/// <summary><c>synod mirror</c>: keeps ledgers in the tables of a database (docs/guides/mirror.md).</summary>
 internal static class MirrorCommand
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
     public static Command Build(CommonOptions options)
     {
+        var ledgers = Parsed.Option(
+            "--ledger", "NAME", $"The ledger name, or a pattern such as 'tenant-*'. Default: ${CommonOptions.LedgerVariable}.",
+            MirrorScope.Parse, () => options.Host.Environment(CommonOptions.LedgerVariable));
         var to = Parsed.Required(
             "--to", "DATABASE", "A postgres:// URL, a PostgreSQL connection string (\"Host=...;Database=...\"), or a SQLite file.",
             text => text.Length > 0 ? text : throw new FormatException("Give a PostgreSQL connection string or a SQLite file."));
@@ -17,80 +19,90 @@ internal static class MirrorCommand
         var metricsFile = Parsed.Option(
             "--metrics-file", "FILE",
             "Write the time when the mirror was last up to date to this Prometheus metrics file.", Parsed.FileName);
-        var command = new Command("mirror", "Copy a ledger to a SQL database and keep it up to date, until Ctrl-C.")
+        var command = new Command("mirror", "Copy ledgers to a SQL database and keep it up to date, until Ctrl-C.")
         {
-            options.Ledger, to, once, metricsFile,
+            ledgers, to, once, metricsFile,
         };
         return options.Online(command).Does(options, async session =>
         {
+            var scope = session.Get(ledgers)
+                ?? throw CliException.Usage($"Name a ledger or a pattern with --ledger or ${CommonOptions.LedgerVariable}.");
             var target = MirrorTarget.Parse(session.Get(to));
-            var metrics = new MirrorMetrics(session.Get(metricsFile), session.Ledger, session.Host.Clock);
+            var metrics = new MirrorMetrics(session.Get(metricsFile), scope, session.Host.Clock);
             metrics.Begin();
             try
             {
-                await using var database = target.Connect(session.Ledger);
-                await MirrorAsync(session, target.Name, database, metrics, session.Get(once));
+                await using var database = target.Connect(scope);
+                return await new MirrorRun(session, scope, target.Name, database, follows: !session.Get(once)).RunAsync(metrics);
             }
             catch (DbException exception)
             {
                 throw target.ExceptionFor(exception);
             }
-            catch (Client.SynodProblemException exception) when (exception.Problem.Code == Client.ProblemCodes.LedgerDeleted)
+            catch (SynodProblemException exception) when (exception.Problem.Code == ProblemCodes.LedgerDeleted)
             {
-                session.Output.Note($"A purge does not reach mirrors. Delete the ledger's tables in {target.Name} yourself.");
+                session.Output.Note($"A purge does not reach mirrors of a single ledger. Delete the tables in {target.Name} yourself.");
                 throw;
             }
         });
     }
 
-    private static async Task MirrorAsync(CommandSession session, string name, MirrorDatabase database, MirrorMetrics metrics, bool once)
+    /// <param name="to">The database's name in messages.</param>
+    /// <param name="follows">False to exit when the mirror is up to date.</param>
+    private sealed class MirrorRun(CommandSession session, MirrorScope scope, string to, MirrorDatabase database, bool follows)
     {
-        var ledger = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
-        var mirrored = await database.OpenAsync(ledger.Shards, TypedDate.CalendarOf(ledger), session.Cancel);
-        var feed = new LedgerFeed(once ? session.Client : session.CreateEndlessClient(), ledger, mirrored, session.Cancel);
-        if (OlderRows.BlocksIn(mirrored) is > 0 and var older)
+        public async Task<ExitCode> RunAsync(MirrorMetrics metrics)
         {
-            await session.Output.WithProgressAsync(
-                "older rows", older, progress => OlderRows.CompleteAsync(session, database, mirrored, progress));
-        }
+            await OpenAsync();
+            var progress = new MirrorProgress(await database.ReadProgressAsync(session.Cancel));
+            ILedgerWatch watch = scope.Ledger is { } name ? new NamedWatch(name) : new PatternWatch(session.Client, scope, progress);
+            var problems = scope.IsPattern
+                ? new MirrorProblems(session, database, (await database.ReadFailingAsync(session.Cancel)).Where(scope.Covers))
+                : null;
 
-        var missing = ledger.Heads.Sum(head => (double)head.Height) - mirrored.Sum(shard => (double)shard.Height);
-        var report = new MirrorReport(session.Ledger.Value, name, 0, 0, 0);
-        report = await session.Output.WithProgressAsync(
-            $"mirror {session.Ledger}", missing, progress => CopyAsync(feed, database, report, progress, session.Cancel));
-        await database.CreateIndexesAsync(session.Cancel);
-        metrics.NoteUpToDate();
-        session.Output.Result(report, CliJson.Default.MirrorReport, _ => session.Host.Out.WriteLine(
-            $"{report.Ledger}: {name} is up to date, with {Texts.Number(report.Transactions)} more transactions and "
-            + $"{Texts.Number(report.Accounts)} more accounts"));
-        while (!once)
-        {
-            await Task.Delay(Pause, session.Host.Clock, session.Cancel);
-            await feed.ExtendAsync();
-            report = await CopyAsync(feed, database, report, new Progress<double>(), session.Cancel);
-            metrics.NoteUpToDate();
-        }
-    }
-
-    private static async Task<MirrorReport> CopyAsync(
-        LedgerFeed feed, MirrorDatabase database, MirrorReport report, IProgress<double> progress, CancellationToken cancellationToken)
-    {
-        // The next blocks are read while the database writes.
-        var next = Task.Run(feed.ReadAsync, cancellationToken);
-        while (await next is { Blocks: > 0 } batch)
-        {
-            next = Task.Run(feed.ReadAsync, cancellationToken);
-            await database.WriteAsync(batch, cancellationToken);
-            report = report with
+            // A named ledger is awaited through an outage. A ledger of a pattern gives up its turn, and gets another one later.
+            var client = follows && !scope.IsPattern ? session.CreateEndlessClient() : session.Client;
+            var copier = new LedgerCopier(client, database, progress);
+            await using var loop = new MirrorLoop(session, watch, copier, database, problems);
+            var (blocks, accounts, transactions) = await session.Output.WithProgressAsync($"mirror {scope}", 0, async bar =>
             {
-                Blocks = report.Blocks + batch.Blocks,
-                Accounts = report.Accounts + batch.Accounts.Count,
-                Transactions = report.Transactions + batch.Transactions.Count,
-            };
-            progress.Report(report.Blocks);
+                await loop.CatchUpAsync(follows, bar);
+                return copier.Written;
+            });
+            await database.CreateIndexesAsync(session.Cancel);
+            loop.Write(metrics);
+            var failed = problems?.Messages.ToDictionary(problem => problem.Key.Value, problem => problem.Value);
+            Print(new MirrorReport(scope.ToString(), to, blocks, accounts, transactions, failed));
+            if (follows)
+            {
+                await loop.FollowAsync(metrics);
+            }
+
+            return failed is { Count: > 0 } ? ExitCode.LinesRefused : ExitCode.Ok;
         }
 
-        await database.ScrubAsync(cancellationToken);
-        return report;
+        // The service is asked first, so that a mistyped name or a missing permission creates no tables.
+        private async Task OpenAsync()
+        {
+            if (scope.Ledger is { } name)
+            {
+                var ledger = await session.Client.ReadLedgerAsync(name, session.Cancel);
+                await database.OpenAsync(session.Cancel);
+                await OlderRows.UpgradeAsync(session, database, ledger);
+                return;
+            }
+
+            await PatternWatch.CheckAsync(session.Client, scope, session.Host.Clock, session.Cancel);
+            await database.OpenAsync(session.Cancel);
+            await database.UpgradeAsync(session.Cancel);
+        }
+
+        private void Print(MirrorReport report)
+        {
+            var exception = report.Problems is { Count: > 0 and var count } ? $" except for {Texts.Number(count)} of its ledgers" : "";
+            session.Output.Result(report, CliJson.Default.MirrorReport, _ => session.Host.Out.WriteLine(
+                $"{report.Ledger}: {to} is up to date{exception}, with {Texts.Number(report.Transactions)} more transactions and "
+                + $"{Texts.Number(report.Accounts)} more accounts"));
+        }
     }
 }

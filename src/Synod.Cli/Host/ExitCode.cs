@@ -18,7 +18,7 @@ public enum ExitCode
     /// <summary>The service cannot be reached or cannot answer; nothing happened, or an import got part of the way.</summary>
     Unavailable = 4,
 
-    /// <summary>An import came to its end, and refused some lines on the way; or a reconciliation left something open.</summary>
+    /// <summary>Partly done: an import refused some lines, a reconciliation left items open, or a mirror lacks some ledgers.</summary>
     LinesRefused = 5,
 
     /// <summary>A write may or may not have happened: repeat it with the same id.</summary>

@@ -34,35 +34,41 @@ internal static class GrantSchema
         new("expires_at", ColumnType.Time, "The new expiry.", row => row.Entry.ExpiresAt),
         new("recorded_at", ColumnType.Time, "When it was changed.", row => row.Entry.Timestamp));
 
-    public const string ViewName = "grants";
-
-    public const string ViewComment = "A grant, with its present expiry and its totals in minor units.";
-
     // The posted changes add up to the amount left, plus the reserved amount, less the charge. A grant with a charge has nothing left.
+    // A reservation holds a part of a grant only if it drew when it was made, as those of version 2.0 did. Its captures spend that part.
     // The plus sign makes SQLite find a reservation by its id, and not among all transactions of its shard.
-    public const string View = """
+    public static readonly MirrorView View = new("grants", "A grant, with its present expiry and its totals in minor units.", """
         select g.account, a.asset, g.transaction_id, g.giver, g.original_expires_at,
                coalesce((select e.expires_at from grant_expiries e
-                         where e.account = g.account and e.transaction_id = g.transaction_id and e.giver = g.giver
+                         where e.ledger = g.ledger and e.account = g.account and e.transaction_id = g.transaction_id and e.giver = g.giver
                              and e.original_expires_at = g.original_expires_at
                          order by e.position desc limit 1), g.original_expires_at) as expires_at,
                g.given, g.lapsed, g.reserved,
                case when g.unspent > g.reserved then g.unspent - g.reserved else 0 end as remaining,
-               case when g.unspent < g.reserved then g.reserved - g.unspent else 0 end as charged
+               case when g.unspent < g.reserved then g.reserved - g.unspent else 0 end as charged,
+               g.ledger
         from (
-            select c.account, c.transaction_id, c.giver, c.original_expires_at,
-                   sum(case when c.kind = 'given' then c.amount else 0 end) as given,
-                   sum(case when c.kind = 'lapsed' then c.amount else 0 end) as lapsed,
-                   sum(case when r.id is null then 0 when c.pending = 1 then c.amount else -c.amount end) as reserved,
-                   sum(case when c.pending = 1 then 0 when c.kind in ('given', 'returned') then c.amount else -c.amount end) as unspent
-            from grant_changes c left join transactions r on r.id = c.reservation and +r.shard = c.shard and r.status = 'pending'
-            group by c.account, c.transaction_id, c.giver, c.original_expires_at
-        ) as g join accounts a on a.id = g.account
-        """;
+            select ledger, account, transaction_id, giver, original_expires_at, sum(given) as given, sum(lapsed) as lapsed,
+                   sum(case when held > 0 then held else 0 end) as reserved, sum(unspent) as unspent
+            from (
+                select c.ledger, c.account, c.transaction_id, c.giver, c.original_expires_at,
+                       sum(case when c.kind = 'given' and c.pending = 0 then c.amount else 0 end) as given,
+                       sum(case when c.kind = 'lapsed' then c.amount else 0 end) as lapsed,
+                       sum(case when r.id is null or c.kind <> 'drawn' then 0 when c.pending = 1 then c.amount else -c.amount end) as held,
+                       sum(case when c.pending = 1 then 0 when c.kind in ('given', 'returned') then c.amount else -c.amount end) as unspent
+                from grant_changes c
+                     left join transactions r on r.ledger = c.ledger and r.id = c.reservation and +r.shard = c.shard
+                         and r.status = 'pending'
+                group by c.ledger, c.account, c.transaction_id, c.giver, c.original_expires_at, r.id
+            ) as by_reservation
+            group by ledger, account, transaction_id, giver, original_expires_at
+        ) as g join accounts a on a.ledger = g.ledger and a.id = g.account
+        where g.given > 0
+        """);
 
-    /// <summary>The indexes for readers, which are created with <see cref="MirrorSchema.Indexes"/>.</summary>
-    public const string Indexes = """
-        create index if not exists grant_changes_grant on grant_changes (account, transaction_id);
-        create index if not exists grant_expiries_grant on grant_expiries (account, transaction_id);
+    /// <summary>The indexes for readers, which are created with <see cref="MirrorSchema.IndexesOf"/>.</summary>
+    public static string IndexesOf(MirrorScope scope) => $"""
+        create index if not exists grant_changes_grant on grant_changes ({scope.KeyOf("account, transaction_id")});
+        create index if not exists grant_expiries_grant on grant_expiries ({scope.KeyOf("account, transaction_id")});
         """;
 }

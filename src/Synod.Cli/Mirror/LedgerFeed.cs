@@ -14,26 +14,22 @@ internal sealed class LedgerFeed
     private readonly ShardFeed[] _shards;
     private readonly Func<Task<LedgerDetails>> _readLedger;
 
-    /// <summary>A feed that begins after the mirror's last blocks.</summary>
-    /// <exception cref="CliException">It is a mirror of another ledger.</exception>
+    /// <summary>A feed that begins after the mirror's last blocks, and ends with the ledger's heads.</summary>
+    /// <exception cref="CliException">The ledger has lost blocks of the mirror in a recovery.</exception>
     public LedgerFeed(SynodClient client, LedgerDetails ledger, IReadOnlyList<MirroredShard> mirrored, CancellationToken cancellationToken)
     {
-        if (mirrored.Count != ledger.Shards || !mirrored.Zip(ledger.Heads).All(shard => shard.First.IsOf(shard.Second)))
-        {
-            throw MirroredShard.OtherChain();
-        }
-
         var reader = new ChainReader(client, cancellationToken, Math.Clamp(Ahead / ledger.Shards, 1, ChainReader.UsuallyAhead));
-
-        // The older rows are completed before the first batch is written.
-        _shards = [.. mirrored.Select(shard => new ShardFeed(reader, new(ledger.Name, shard.Number), shard.Completed()))];
+        _shards = [.. mirrored.Select(shard => new ShardFeed(reader, new(ledger.Name, shard.Number), shard))];
         _readLedger = () => client.ReadLedgerAsync(ledger.Name, cancellationToken);
-        ReadTo(ledger);
+        CheckForLoss(ledger);
+        foreach (var head in ledger.Heads)
+        {
+            _shards[head.Shard].ReadTo(head.Height);
+        }
     }
 
-    /// <summary>Extends the feed up to the newest blocks.</summary>
-    /// <exception cref="CliException">The ledger was set back meanwhile, and has lost blocks of the mirror.</exception>
-    public async Task ExtendAsync() => ReadTo(await _readLedger());
+    /// <summary>The mirror's progress once all batches that were read are written.</summary>
+    public IReadOnlyList<MirroredShard> Mirrored => [.. _shards.Select(shard => shard.Mirrored)];
 
     /// <summary>The next blocks; none at the end.</summary>
     public async Task<MirrorBatch> ReadAsync()
@@ -53,17 +49,12 @@ internal sealed class LedgerFeed
         return batch;
     }
 
-    private void ReadTo(LedgerDetails ledger)
+    private void CheckForLoss(LedgerDetails ledger)
     {
         // Without a timeline, a shorter chain may be that of a read replica that is behind.
-        if (ledger.Timelines is not null && !_shards.Zip(ledger.Heads).All(shard => shard.First.Mirrored.IsOf(shard.Second)))
+        if (ledger.Timelines is not null)
         {
-            throw MirroredShard.OtherChain();
-        }
-
-        foreach (var head in ledger.Heads)
-        {
-            _shards[head.Shard].ReadTo(head.Height);
+            MirroredShard.CheckAreOf(Mirrored, ledger);
         }
     }
 
@@ -76,7 +67,7 @@ internal sealed class LedgerFeed
         catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.BlockNotFound)
         {
             // The ledger had the block before. If a setback has also taken blocks of the mirror, this reports the setback.
-            await ExtendAsync();
+            CheckForLoss(await _readLedger());
             throw;
         }
     }
@@ -103,10 +94,10 @@ internal sealed class ShardFeed(ChainReader reader, ShardKey shard, MirroredShar
     /// <summary>For each other shard, the newest entry that transactions of the next block depend on.</summary>
     public IReadOnlyList<LegVote> Votes { get; private set; } = [];
 
-    /// <summary>Extends the feed up to a block.</summary>
+    /// <summary>Sets the last block of the feed.</summary>
     public void ReadTo(ulong height)
     {
-        if (_blocks is null && height > Mirrored.Height)
+        if (height > Mirrored.Height)
         {
             _blocks = reader.BlocksAsync(shard, Mirrored.Height + 1, height).GetAsyncEnumerator();
         }

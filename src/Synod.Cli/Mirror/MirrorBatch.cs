@@ -138,9 +138,10 @@ internal sealed record MirroredErasure(int Shard, MetadataErased Erased)
     /// <summary>
     /// Erases the metadata from the rows that are in the tables. To be executed before the rows of its batch are written.
     /// </summary>
-    public string Sql => Erased.Owner.Account is { } account
-        ? $"update accounts set metadata = null where id = '{account}' and coalesce(metadata_position, 0) <= {Newest}"
-        : $"update transactions set metadata = null where shard = {Shard} and id = '{Erased.Owner.Transaction}'";
+    public string SqlFor(LedgerName ledger) => Erased.Owner.Account is { } account
+        ? $"update accounts set metadata = null where ledger = '{ledger}' and id = '{account}' "
+            + $"and coalesce(metadata_position, 0) <= {Newest}"
+        : $"update transactions set metadata = null where ledger = '{ledger}' and +shard = {Shard} and id = '{Erased.Owner.Transaction}'";
 
     /// <summary>Erases the metadata from the rows that are in its batch already. Metadata that comes later is new, and stays.</summary>
     public void EraseIn(MirrorBatch batch)

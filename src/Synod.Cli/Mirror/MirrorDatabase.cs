@@ -1,5 +1,6 @@
+using System.Data;
 using System.Data.Common;
-using System.Globalization;
+using System.Runtime.ExceptionServices;
 using Synod.Proofs;
 
 namespace Synod.Cli;
@@ -8,129 +9,132 @@ namespace Synod.Cli;
 /// A database with the tables of a mirror. Its progress is in a table too, and changes in the same transaction as the rows: so a mirror
 /// that was interrupted at any moment resumes exactly where it stopped.
 /// </summary>
-internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposable
+/// <remarks>
+/// Several ledgers are copied at once, and take turns on the one connection. Every method throws <see cref="DbException"/> if the
+/// database cannot be used.
+/// </remarks>
+internal abstract partial class MirrorDatabase(DbConnection connection, MirrorScope scope) : IAsyncDisposable
 {
+    private readonly SemaphoreSlim _turn = new(1);
+
+    // The failure that has closed the connection. Later calls throw it too, since the provider would only say "not open".
+    private ExceptionDispatchInfo? _disconnection;
+
     // True at the start, since an earlier run may have ended before its scrub.
     private bool _needsScrub = true;
 
-    /// <summary>The ledger's calendar.</summary>
-    protected LedgerCalendar Calendar { get; private set; } = LedgerCalendar.OfUtc;
+    /// <summary>The ledgers that it mirrors.</summary>
+    protected MirrorScope Scope => scope;
+
+    /// <summary>Reads the progress of each ledger in the tables.</summary>
+    /// <exception cref="CliException">The table of the progress is not a mirror's.</exception>
+    public async Task<ILookup<LedgerName, MirroredShard>> ReadProgressAsync(CancellationToken cancellationToken)
+    {
+        List<(LedgerName Ledger, MirroredShard Shard)> rows = [];
+        await InTurnAsync(async () => rows = await ReadProgressAsync("", cancellationToken), cancellationToken);
+        return rows.ToLookup(row => row.Ledger, row => row.Shard);
+    }
 
     /// <summary>
-    /// Connects, creates the tables if there are none, upgrades those of an older version, and reads the progress.
+    /// Reads the progress of a ledger. A ledger without any begins at its first block, and loses the rows that it has. So users have a
+    /// ledger copied anew by deleting its progress.
     /// </summary>
     /// <param name="shards">How many shards the ledger has.</param>
-    /// <param name="calendar">The ledger's calendar.</param>
-    /// <exception cref="DbException">The database cannot be used.</exception>
-    public async Task<IReadOnlyList<MirroredShard>> OpenAsync(int shards, LedgerCalendar calendar, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<MirroredShard>> BeginAsync(MirroredLedger ledger, int shards, CancellationToken cancellationToken)
     {
-        Calendar = calendar;
-        await ConnectAsync(cancellationToken);
-        if (!await HasAsync(MirrorSchema.Progress.Name, cancellationToken))
-        {
-            await CreateAsync(shards, cancellationToken);
-        }
-        else
-        {
-            await CompleteAsync(cancellationToken);
-        }
-
-        return await ReadProgressAsync(cancellationToken);
+        MirroredShard[] progress = [];
+        await InTransactionAsync(
+            async () =>
+            {
+                progress = [.. (await ReadProgressAsync(RowsOf(ledger.Name), cancellationToken)).Select(row => row.Shard)];
+                if (progress.Length == 0)
+                {
+                    progress = [.. Enumerable.Range(0, shards).Select(number => new MirroredShard(number, 0, 0, Hash256.Zero))];
+                    await DeleteRowsAsync(ledger.Name, cancellationToken);
+                    await InsertAsync(MirrorSchema.Progress, ledger, progress, cancellationToken);
+                }
+            },
+            cancellationToken);
+        return progress;
     }
 
     /// <summary>Writes blocks: all of them or, if it is interrupted, none.</summary>
-    /// <exception cref="DbException">The database cannot be used.</exception>
     /// <exception cref="CliException">Another mirror writes the same tables.</exception>
-    public async Task WriteAsync(MirrorBatch batch, CancellationToken cancellationToken)
+    public async Task WriteAsync(MirroredLedger ledger, MirrorBatch batch, CancellationToken cancellationToken)
     {
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        foreach (var (before, after) in batch.Shards)
-        {
-            await MoveOnAsync(before, after, cancellationToken);
-        }
-
-        foreach (var erasure in batch.Erasures)
-        {
-            await ExecuteAsync(erasure.Sql, cancellationToken);
-        }
-
-        await InsertAsync(MirrorSchema.Accounts, batch.Accounts, cancellationToken);
-        await InsertAsync(MirrorSchema.Transactions, batch.Transactions, cancellationToken);
-        await InsertAsync(MirrorSchema.Transfers, batch.Transactions.SelectMany(t => t.Transfers), cancellationToken);
-        await InsertAsync(batch.Grants, cancellationToken);
-        await UpdateAsync(MirrorSchema.Changed, batch.Changes.Values, MirrorSchema.ChangeAccounts, cancellationToken);
-        await UpdateAsync(MirrorSchema.Marked, batch.Marks.Values, MirrorSchema.MarkTransactions, cancellationToken);
-        await UpdateAsync(MirrorSchema.Ended, batch.Ended, MirrorSchema.EndReservations, cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-        _needsScrub |= batch.Erasures.Count > 0;
+        await InTransactionAsync(() => WriteRowsAsync(ledger, batch, cancellationToken), cancellationToken);
         await ScrubAsync(cancellationToken);
     }
 
-    /// <summary>Removes erased values from the database's files. If a reader prevents that, the next call tries again.</summary>
-    /// <exception cref="DbException">The database cannot be used.</exception>
-    public async Task ScrubAsync(CancellationToken cancellationToken) =>
-        _needsScrub = _needsScrub && !await TryScrubAsync(cancellationToken);
-
     /// <summary>Completes blocks that an older version wrote, in one transaction.</summary>
-    /// <exception cref="DbException">The database cannot be used.</exception>
     /// <exception cref="CliException">Another mirror writes the same tables.</exception>
-    public async Task WriteAsync(MissingRows rows, CancellationToken cancellationToken)
+    public Task WriteAsync(MirroredLedger ledger, MissingRows rows, CancellationToken cancellationToken) => InTransactionAsync(
+        async () =>
+        {
+            await MoveOnAsync(ledger.Name, rows.Before, rows.After, cancellationToken);
+            await UpdateAsync(MirrorSchema.Authored, ledger, rows.Authors, MirrorSchema.NameAuthors, cancellationToken);
+            await InsertAsync(ledger, rows.Grants, cancellationToken);
+        },
+        cancellationToken);
+
+    /// <summary>Deletes all rows of a ledger.</summary>
+    /// <returns>False if it had none.</returns>
+    public async Task<bool> DeleteAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        await MoveOnAsync(rows.Before, rows.After, cancellationToken);
-        await UpdateAsync(MirrorSchema.Authored, rows.Authors, MirrorSchema.NameAuthors, cancellationToken);
-        await InsertAsync(rows.Grants, cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
+        var hadRows = false;
+        await InTransactionAsync(async () => hadRows = await DeleteRowsAsync(ledger, cancellationToken), cancellationToken);
+        await ScrubAsync(cancellationToken);
+        return hadRows;
     }
 
-    /// <summary>Creates the indexes for readers, unless they are there.</summary>
-    /// <exception cref="DbException">The database cannot be used.</exception>
-    public Task CreateIndexesAsync(CancellationToken cancellationToken) =>
-        ExecuteAsync($"{MirrorSchema.Indexes}\n{GrantSchema.Indexes}", cancellationToken);
+    /// <summary>Records why a ledger of a pattern cannot be copied.</summary>
+    /// <param name="problem">The problem; null if the ledger has none any longer.</param>
+    public Task WriteProblemAsync(LedgerName ledger, MirrorProblem? problem, CancellationToken cancellationToken) => InTransactionAsync(
+        async () =>
+        {
+            await ExecuteAsync($"delete from {MirrorSchema.Problems.Name} {RowsOf(ledger)}", cancellationToken);
+            if (problem is not null)
+            {
+                // The table has no days, so the calendar does not matter.
+                await InsertAsync(MirrorSchema.Problems, new MirroredLedger(ledger, LedgerCalendar.OfUtc), [problem], cancellationToken);
+            }
+        },
+        cancellationToken);
 
-    public ValueTask DisposeAsync() => connection.DisposeAsync();
+    /// <summary>Reads the ledgers of a pattern that have a recorded problem.</summary>
+    public async Task<IReadOnlyList<LedgerName>> ReadFailingAsync(CancellationToken cancellationToken)
+    {
+        List<LedgerName> ledgers = [];
+        var sql = $"select {MirrorSchema.Ledger} from {MirrorSchema.Problems.Name}";
+        await InTurnAsync(async () => ledgers = await QueryAsync(sql, LedgerOf, cancellationToken), cancellationToken);
+        return ledgers;
+    }
 
-    /// <summary>A query that counts the tables, views and indexes with a name: 0 or 1.</summary>
-    protected abstract string Find(string name);
+    /// <summary>Removes erased values from the database's files. If a reader prevents that, the next call tries again.</summary>
+    public Task ScrubAsync(CancellationToken cancellationToken) =>
+        InTurnAsync(async () => _needsScrub = _needsScrub && !await TryScrubAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Connects.</summary>
-    protected abstract Task ConnectAsync(CancellationToken cancellationToken);
+    public async ValueTask DisposeAsync()
+    {
+        await connection.DisposeAsync();
+        _turn.Dispose();
+    }
 
-    /// <summary>The database's name of a type.</summary>
-    protected abstract string TypeName(ColumnType type);
-
-    /// <summary>The beginning of a statement that creates or replaces a view.</summary>
-    protected abstract string CreateOrReplace(string view);
-
-    /// <summary>The day of <c>effective_at</c>, computed by the database.</summary>
-    protected abstract string EffectiveDay { get; }
-
-    /// <summary>Adds rows to a table.</summary>
-    protected abstract Task InsertAsync<T>(MirrorTable<T> table, IEnumerable<T> rows, CancellationToken cancellationToken);
+    /// <summary>Adds rows of a ledger to a table.</summary>
+    protected abstract Task InsertAsync<T>(
+        MirrorTable<T> table, MirroredLedger ledger, IEnumerable<T> rows, CancellationToken cancellationToken);
 
     /// <summary>One attempt of <see cref="ScrubAsync"/>; false if another is needed.</summary>
     protected virtual Task<bool> TryScrubAsync(CancellationToken cancellationToken) => Task.FromResult(true);
 
-    /// <summary>Creates a table.</summary>
-    protected virtual Task CreateAsync<T>(MirrorTable<T> table, CancellationToken cancellationToken) =>
-        ExecuteAsync($"create table {table.Name} {table.Definition(TypeName)}", cancellationToken);
-
-    /// <summary>Creates a view.</summary>
-    protected virtual Task CreateAsync(string view, string comment, string query, CancellationToken cancellationToken) =>
-        ExecuteAsync($"{CreateOrReplace(view)} as -- {comment}\n{query}", cancellationToken);
-
-    /// <summary>Adds a column to a table.</summary>
-    protected virtual Task AddAsync<T>(MirrorTable<T> table, MirrorColumn<T> column, CancellationToken cancellationToken) =>
-        ExecuteAsync(
-            $"alter table {table.Name} add column {column.Name} {TypeName(column.Type)} /* {column.Comment} */", cancellationToken);
-
     /// <summary>Executes statements.</summary>
-    protected async Task ExecuteAsync(string sql, CancellationToken cancellationToken)
+    /// <returns>How many rows they have changed.</returns>
+    protected async Task<int> ExecuteAsync(string sql, CancellationToken cancellationToken)
     {
         await using var command = connection.CreateCommand();
         command.CommandText = sql;
         command.CommandTimeout = 0;
-        await command.ExecuteNonQueryAsync(cancellationToken);
+        return await command.ExecuteNonQueryAsync(cancellationToken);
     }
 
     /// <summary>Reads one value.</summary>
@@ -141,158 +145,155 @@ internal abstract class MirrorDatabase(DbConnection connection) : IAsyncDisposab
         return await command.ExecuteScalarAsync(cancellationToken);
     }
 
-    private async Task<bool> HasAsync(string name, CancellationToken cancellationToken) =>
-        Convert.ToInt64(await ReadAsync(Find(name), cancellationToken), CultureInfo.InvariantCulture) > 0;
+    // A ledger's name has only letters, digits and dashes, so it is safe in a statement.
+    private static string RowsOf(LedgerName ledger) => $"where {MirrorSchema.Ledger} = '{ledger}'";
 
-    private async Task InsertAsync(MirroredGrants grants, CancellationToken cancellationToken)
+    private static string[] ColumnsOf(DbDataReader row) => [.. Enumerable.Range(0, row.FieldCount).Select(row.GetName)];
+
+    private static LedgerName LedgerOf(DbDataReader row) =>
+        LedgerName.TryParse(row[MirrorSchema.Ledger] as string, out var ledger) ? ledger : throw NotAMirror();
+
+    private static CliException NotAMirror() => CliException.Usage(
+        $"The table {MirrorSchema.Progress.Name} exists, but does not belong to a mirror. Use another database or schema.");
+
+    private async Task InTurnAsync(Func<Task> work, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            _disconnection?.Throw();
+            await work();
+        }
+        catch (DbException exception) when (connection.State != ConnectionState.Open)
+        {
+            _disconnection ??= ExceptionDispatchInfo.Capture(exception);
+            throw;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private Task InTransactionAsync(Func<Task> work, CancellationToken cancellationToken) => InTurnAsync(
+        async () =>
+        {
+            await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
+            await work();
+            await transaction.CommitAsync(cancellationToken);
+        },
+        cancellationToken);
+
+    private async Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, CancellationToken cancellationToken)
+    {
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await using var reader = await command.ExecuteReaderAsync(cancellationToken);
+        var rows = new List<T>();
+        while (await reader.ReadAsync(cancellationToken))
+        {
+            rows.Add(read(reader));
+        }
+
+        return rows;
+    }
+
+    private Task<List<(LedgerName Ledger, MirroredShard Shard)>> ReadProgressAsync(string filter, CancellationToken cancellationToken) =>
+        QueryAsync($"select * from {MirrorSchema.Progress.Name} {filter} order by shard", ProgressOf, cancellationToken);
+
+    // The table of an older version lacks some columns, and is read before its upgrade.
+    private (LedgerName Ledger, MirroredShard Shard) ProgressOf(DbDataReader row)
+    {
+        var columns = ColumnsOf(row);
+        if (ValueOf("shard") is not long number || ValueOf("height") is not long height || ValueOf("entries") is not long entries
+            || !Hash256.TryParse(ValueOf("block") as string, out var block))
+        {
+            throw NotAMirror();
+        }
+
+        var shard = new MirroredShard((int)number, (ulong)height, (ulong)entries, block)
+        {
+            AuthorsHeight = (ulong)(ValueOf("authors_height") as long? ?? 0),
+            GrantsHeight = (ulong)(ValueOf(MirrorSchema.GrantsHeight) as long? ?? 0),
+        };
+        return (ValueOf(MirrorSchema.Ledger) is null && scope.Ledger is { } named ? named : LedgerOf(row), shard);
+
+        object? ValueOf(string column) => columns.Contains(column) ? row[column] : null;
+    }
+
+    private async Task WriteRowsAsync(MirroredLedger ledger, MirrorBatch batch, CancellationToken cancellationToken)
+    {
+        foreach (var (before, after) in batch.Shards)
+        {
+            await MoveOnAsync(ledger.Name, before, after, cancellationToken);
+        }
+
+        foreach (var erasure in batch.Erasures)
+        {
+            await ExecuteAsync(erasure.SqlFor(ledger.Name), cancellationToken);
+            _needsScrub = true;
+        }
+
+        await InsertAsync(MirrorSchema.Accounts, ledger, batch.Accounts, cancellationToken);
+        await InsertAsync(MirrorSchema.Transactions, ledger, batch.Transactions, cancellationToken);
+        await InsertAsync(MirrorSchema.Transfers, ledger, batch.Transactions.SelectMany(t => t.Transfers), cancellationToken);
+        await InsertAsync(ledger, batch.Grants, cancellationToken);
+        await UpdateAsync(MirrorSchema.Changed, ledger, batch.Changes.Values, MirrorSchema.ChangeAccounts, cancellationToken);
+        await UpdateAsync(MirrorSchema.Marked, ledger, batch.Marks.Values, MirrorSchema.MarkTransactions, cancellationToken);
+        await UpdateAsync(MirrorSchema.Ended, ledger, batch.Ended, MirrorSchema.EndReservations, cancellationToken);
+    }
+
+    private async Task InsertAsync(MirroredLedger ledger, MirroredGrants grants, CancellationToken cancellationToken)
     {
         if (grants.Count > 0)
         {
-            await InsertAsync(GrantSchema.Changes, grants.Changes, cancellationToken);
-            await InsertAsync(GrantSchema.Expiries, grants.Expiries, cancellationToken);
+            await InsertAsync(GrantSchema.Changes, ledger, grants.Changes, cancellationToken);
+            await InsertAsync(GrantSchema.Expiries, ledger, grants.Expiries, cancellationToken);
         }
     }
 
     /// <summary>Changes rows by a statement over a temporary table.</summary>
     private async Task UpdateAsync<T>(
-        MirrorTable<T> staging, IReadOnlyCollection<T> rows, string update, CancellationToken cancellationToken)
+        MirrorTable<T> staging, MirroredLedger ledger, IReadOnlyCollection<T> rows, string update, CancellationToken cancellationToken)
     {
         if (rows.Count > 0)
         {
-            await ExecuteAsync($"create temporary table {staging.Name} {staging.Definition(TypeName)}", cancellationToken);
-            await InsertAsync(staging, rows, cancellationToken);
+            await ExecuteAsync($"create temporary table {staging.Name} {staging.Definition(scope, TypeName)}", cancellationToken);
+            await InsertAsync(staging, ledger, rows, cancellationToken);
             await ExecuteAsync($"{update} drop table {staging.Name};", cancellationToken);
         }
     }
 
-    private async Task CreateAsync(int shards, CancellationToken cancellationToken)
+    private async Task<bool> DeleteRowsAsync(LedgerName ledger, CancellationToken cancellationToken)
     {
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        await CreateAsync(MirrorSchema.Accounts, cancellationToken);
-        await CreateAsync(MirrorSchema.Transactions, cancellationToken);
-        await CreateAsync(MirrorSchema.Transfers, cancellationToken);
-        await CreateAsync(MirrorSchema.Progress, cancellationToken);
-        await CreateGrantTablesAsync(cancellationToken);
-        await ExecuteAsync(MirrorSchema.FirstIndex, cancellationToken);
-        await CreateViewsAsync(cancellationToken);
-        await CreateGrantViewAsync(cancellationToken);
-        var none = Enumerable.Range(0, shards).Select(number => new MirroredShard(number, 0, 0, Hash256.Zero));
-        await InsertAsync(MirrorSchema.Progress, none, cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-    }
-
-    private async Task CreateViewsAsync(CancellationToken cancellationToken)
-    {
-        foreach (var (name, comment, query) in MirrorSchema.Views)
+        string[] tables =
+        [
+            MirrorSchema.Progress.Name, MirrorSchema.Accounts.Name, MirrorSchema.Transactions.Name, MirrorSchema.Transfers.Name,
+            GrantSchema.Changes.Name, GrantSchema.Expiries.Name,
+        ];
+        var hadRows = false;
+        foreach (var table in tables)
         {
-            await CreateAsync(name, comment, query, cancellationToken);
-        }
-    }
-
-    private async Task CreateGrantTablesAsync(CancellationToken cancellationToken)
-    {
-        await CreateAsync(GrantSchema.Changes, cancellationToken);
-        await CreateAsync(GrantSchema.Expiries, cancellationToken);
-    }
-
-    // Users may have given its name to a view or table of their own, which stays.
-    private async Task CreateGrantViewAsync(CancellationToken cancellationToken)
-    {
-        if (!await HasAsync(GrantSchema.ViewName, cancellationToken))
-        {
-            await CreateAsync(GrantSchema.ViewName, GrantSchema.ViewComment, GrantSchema.View, cancellationToken);
-        }
-    }
-
-    /// <summary>
-    /// Adds the tables, columns and views that an older version lacks. An older program may still write rows without days, so every
-    /// start looks for such rows.
-    /// </summary>
-    private async Task CompleteAsync(CancellationToken cancellationToken)
-    {
-        await using var transaction = await connection.BeginTransactionAsync(cancellationToken);
-        var progress = await ColumnsOfAsync(MirrorSchema.Progress.Name, cancellationToken);
-        if (!progress.Contains(MirrorSchema.GrantsHeight))
-        {
-            await CreateGrantTablesAsync(cancellationToken);
+            hadRows |= await ExecuteAsync($"delete from {table} {RowsOf(ledger)}", cancellationToken) > 0;
         }
 
-        await AddMissingAsync(MirrorSchema.Progress, cancellationToken);
-        await AddMissingAsync(MirrorSchema.Accounts, cancellationToken);
-
-        // Views that need no change keep the options that their users gave them.
-        if (await AddMissingAsync(MirrorSchema.Transactions, cancellationToken) is not ([] or [{ Name: MirrorSchema.ReplacedBy }]))
-        {
-            await CreateViewsAsync(cancellationToken);
-        }
-
-        await CreateGrantViewAsync(cancellationToken);
-        await ExecuteAsync(
-            $"update transactions set effective_day = {EffectiveDay} where effective_day is null and effective_at is not null",
-            cancellationToken);
-        await transaction.CommitAsync(cancellationToken);
-    }
-
-    /// <returns>The columns that the table lacked.</returns>
-    private async Task<MirrorColumn<T>[]> AddMissingAsync<T>(MirrorTable<T> table, CancellationToken cancellationToken)
-    {
-        var names = await ColumnsOfAsync(table.Name, cancellationToken);
-        var missing = table.Columns.Where(column => !names.Contains(column.Name)).ToArray();
-        foreach (var column in missing)
-        {
-            await AddAsync(table, column, cancellationToken);
-        }
-
-        return missing;
-    }
-
-    private async Task<IReadOnlyCollection<string>> ColumnsOfAsync(string table, CancellationToken cancellationToken)
-    {
-        await using var command = connection.CreateCommand();
-        command.CommandText = $"select * from {table} limit 0";
-        await using var rows = await command.ExecuteReaderAsync(cancellationToken);
-        return [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetName)];
-    }
-
-    private async Task<IReadOnlyList<MirroredShard>> ReadProgressAsync(CancellationToken cancellationToken)
-    {
-        await using var command = connection.CreateCommand();
-        command.CommandText = $"""
-            select shard, height, entries, block, coalesce(authors_height, 0), coalesce(grants_height, 0)
-            from {MirrorSchema.Progress.Name} order by shard
-            """;
-        await using var rows = await command.ExecuteReaderAsync(cancellationToken);
-        var shards = new List<MirroredShard>();
-        while (await rows.ReadAsync(cancellationToken))
-        {
-            shards.Add(Hash256.TryParse(rows.GetString(3), out var block)
-                ? new MirroredShard((int)rows.GetInt64(0), (ulong)rows.GetInt64(1), (ulong)rows.GetInt64(2), block)
-                {
-                    AuthorsHeight = (ulong)rows.GetInt64(4),
-                    GrantsHeight = (ulong)rows.GetInt64(5),
-                }
-                : throw CliException.Usage(
-                    $"The table {MirrorSchema.Progress.Name} exists, but does not belong to a mirror. Use another database or schema."));
-        }
-
-        return shards;
+        _needsScrub |= hadRows;
+        return hadRows;
     }
 
     // Comes first, since it locks the row: a second mirror waits here, and then finds the row changed.
-    private async Task MoveOnAsync(MirroredShard before, MirroredShard after, CancellationToken cancellationToken)
+    private async Task MoveOnAsync(LedgerName ledger, MirroredShard before, MirroredShard after, CancellationToken cancellationToken)
     {
         var sql = $"""
             update {MirrorSchema.Progress.Name}
             set height = {after.Height}, entries = {after.Entries}, block = '{after.Block}', authors_height = {after.AuthorsHeight},
                 grants_height = {after.GrantsHeight}
-            where shard = {before.Number} and height = {before.Height} and block = '{before.Block}'
+            {RowsOf(ledger)} and shard = {before.Number} and height = {before.Height} and block = '{before.Block}'
                 and coalesce(grants_height, 0) = {before.GrantsHeight}
             """;
-        await using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        if (await command.ExecuteNonQueryAsync(cancellationToken) != 1)
+        if (await ExecuteAsync(sql, cancellationToken) != 1)
         {
-            throw CliException.Usage("Another mirror is writing to the same tables. Stop one of them.");
+            throw CliException.Usage("Another mirror is writing to the same tables. Stop one of them.", new DBConcurrencyException());
         }
     }
 }

@@ -3,6 +3,14 @@ using Synod.Proofs;
 
 namespace Synod.Cli;
 
+/// <summary>The ledger of some rows.</summary>
+/// <param name="Calendar">The calendar of their days.</param>
+internal sealed record MirroredLedger(LedgerName Name, LedgerCalendar Calendar)
+{
+    /// <exception cref="CliException">This version does not know the ledger's time zone.</exception>
+    public static MirroredLedger Of(LedgerDetails ledger) => new(ledger.Name, TypedDate.CalendarOf(ledger));
+}
+
 /// <summary>An account that was opened.</summary>
 /// <param name="Position">The position of its entry in the shard's tree.</param>
 /// <param name="Metadata">Its metadata as JSON; null for none.</param>
@@ -111,9 +119,6 @@ internal sealed record MirroredShard(int Number, ulong Height, ulong Entries, Ha
     /// <summary>The newest block of which the mirror lacks nothing.</summary>
     public ulong CompleteHeight => Math.Min(AuthorsHeight, GrantsHeight);
 
-    /// <summary>The progress once the mirror lacks nothing of its blocks.</summary>
-    public MirroredShard Completed() => this with { AuthorsHeight = Height, GrantsHeight = Height };
-
     /// <summary>False if this newest block of a chain proves that the mirror is of another chain.</summary>
     public bool IsOf(HeadDetails head) => head.Height > Height || Height == 0 || (head.Height == Height && head.Hash == Block);
 
@@ -123,7 +128,18 @@ internal sealed record MirroredShard(int Number, ulong Height, ulong Entries, Ha
         ? new MirroredShard(Number, next.Header.Height, next.Header.TreeSize, next.Header.Hash())
         : throw OtherChain();
 
-    /// <summary>The exception for a mirror of another chain.</summary>
+    /// <summary>Checks a ledger's progress against its newest blocks.</summary>
+    /// <exception cref="CliException">They prove that the mirror is of another chain.</exception>
+    public static void CheckAreOf(IReadOnlyList<MirroredShard> shards, LedgerDetails ledger)
+    {
+        if (shards.Count != ledger.Shards || !shards.Zip(ledger.Heads).All(shard => shard.First.IsOf(shard.Second)))
+        {
+            throw OtherChain();
+        }
+    }
+
+    /// <summary>The exception for a mirror of another chain. Its inner exception tells it from other failures.</summary>
     public static CliException OtherChain() => CliException.Usage(
-        "The tables mirror another ledger, or this ledger before a recovery with data loss. Delete them, or mirror to another database.");
+        "The tables mirror another ledger, or this ledger before a recovery with data loss. Delete them, or mirror to another database.",
+        new InvalidDataException());
 }

@@ -6,8 +6,8 @@ internal static class MirrorSchema
     /// <summary>A column of <see cref="Progress"/> that came with the tables of <see cref="GrantSchema"/>.</summary>
     public const string GrantsHeight = "grants_height";
 
-    /// <summary>A column of <see cref="Transactions"/> that came without a change of the views.</summary>
-    public const string ReplacedBy = "replaced_by";
+    /// <summary>The last column of every table: the name of the row's ledger.</summary>
+    public const string Ledger = "ledger";
 
     public static readonly MirrorTable<MirroredShard> Progress = new(
         "mirror", "shard", "How far the mirror is. Changed together with the rows, so that it goes on exactly there.",
@@ -18,6 +18,12 @@ internal static class MirrorSchema
         new("authors_height", ColumnType.Number, "Its newest block whose transactions have their authors.",
             row => (long)row.AuthorsHeight),
         new(GrantsHeight, ColumnType.Number, "Its newest block whose grants are in the tables.", row => (long)row.GrantsHeight));
+
+    /// <summary>Only the mirror of a pattern has this table.</summary>
+    public static readonly MirrorTable<MirrorProblem> Problems = new(
+        "mirror_problems", "since", "A ledger that cannot be copied, so that its rows are missing or out of date.",
+        new("problem", ColumnType.Text, "The reason.", row => row.Message),
+        new("since", ColumnType.Time, "When the mirror noted this reason.", row => row.Since));
 
     public static readonly MirrorTable<MirroredAccount> Accounts = new(
         "accounts", "id", "An account.",
@@ -58,7 +64,7 @@ internal static class MirrorSchema
             row => row.IsReserved ? null : row.Entry.EffectiveAt),
         new("author", ColumnType.Text, "The id of the key or token that submitted it; null if access control was off.",
             row => row.Author == AuthorId.None ? null : row.Author.ToString()),
-        new(ReplacedBy, ColumnType.Text, "The id of the transaction that replaced its reservation; null for none.", _ => null));
+        new("replaced_by", ColumnType.Text, "The id of the transaction that replaced its reservation; null for none.", _ => null));
 
     public static readonly MirrorTable<MirroredTransfer> Transfers = new(
         "transfers", "shard, position, number", "A transfer of a transaction, which has the same shard and position.",
@@ -109,74 +115,63 @@ internal static class MirrorSchema
         new("ended_at", ColumnType.Time, "When.", row => row.Entry.Timestamp),
         new("effective_at", ColumnType.Time, "From when on it counts.", row => row.EffectiveAt),
         new("effective_day", ColumnType.Day, "The day of that.", row => row.EffectiveAt),
-        new(ReplacedBy, ColumnType.Text, "Its successor.", row => (row.Entry as PendingVoided)?.ReplacedBy?.Value));
+        new("replaced_by", ColumnType.Text, "Its successor.", row => (row.Entry as PendingVoided)?.ReplacedBy?.Value));
 
-    /// <summary>The views, each with a description of its rows.</summary>
-    public static readonly (string Name, string Comment, string Query)[] Views =
+    // In the views and statements, a plus sign makes SQLite find a transaction by its id, and not among all transactions of its shard.
+
+    /// <summary>The views, each after those that it reads. A new column comes last, or PostgreSQL cannot replace the view.</summary>
+    public static readonly MirrorView[] Views =
     [
-        ("entries", "A posted line of an account: one for each side of each transfer.", """
+        new("entries", "A posted line of an account: one for each side of each transfer.", """
             select a.debit_account as account, t.effective_at, t.id as transaction_id, t.reference, a.credit_account as other_account,
-                   a.posted as debit, cast(0 as numeric) as credit, t.recorded_at, a.shard, a.position, a.number, t.effective_day
-            from transfers a join transactions t on t.shard = a.shard and t.position = a.position
+                   a.posted as debit, cast(0 as numeric) as credit, t.recorded_at, a.shard, a.position, a.number, t.effective_day,
+                   a.ledger
+            from transfers a join transactions t on t.ledger = a.ledger and t.shard = a.shard and t.position = a.position
             where a.posted > 0
             union all
             select a.credit_account, t.effective_at, t.id, t.reference, a.debit_account,
-                   cast(0 as numeric), a.posted, t.recorded_at, a.shard, a.position, a.number, t.effective_day
-            from transfers a join transactions t on t.shard = a.shard and t.position = a.position
+                   cast(0 as numeric), a.posted, t.recorded_at, a.shard, a.position, a.number, t.effective_day,
+                   a.ledger
+            from transfers a join transactions t on t.ledger = a.ledger and t.shard = a.shard and t.position = a.position
             where a.posted > 0
             """),
-        ("open_parts", "A transfer of a transaction that has posted a part of a reservation, the rest of which is still reserved.", """
+        new("open_parts", "A transfer of a transaction that has posted a part of a reservation, the rest of which is still reserved.", """
             select a.*
-            from transactions t join transactions r on r.shard = t.shard and r.id = t.part_of and r.status = 'pending'
-                 join transfers a on a.shard = t.shard and a.position = t.position
+            from transactions t
+                 join transactions r on r.ledger = t.ledger and +r.shard = t.shard and r.id = t.part_of and r.status = 'pending'
+                 join transfers a on a.ledger = t.ledger and a.shard = t.shard and a.position = t.position
             where t.part_of is not null
             """),
-        ("balances", "The totals of an account, in minor units. The balance is credits less debits: all of an asset come to zero. "
+        new("balances", "The totals of an account, in minor units. The balance is credits less debits: all of an asset come to zero. "
             + "The normal balance is that of the API: it grows on the normal side of the account.", """
             select account, max(asset) as asset, sum(credit) - sum(debit) as balance, sum(debit) as debits_posted,
                    sum(credit) as credits_posted, sum(reserved_debit) as debits_pending, sum(reserved_credit) as credits_pending,
-                   (sum(credit) - sum(debit)) * max(sign) as normal_balance
+                   (sum(credit) - sum(debit)) * max(sign) as normal_balance, ledger
             from (
                 select id as account, asset, cast(0 as numeric) as debit, cast(0 as numeric) as credit,
                        cast(0 as numeric) as reserved_debit, cast(0 as numeric) as reserved_credit,
-                       case normal_side when 'debit' then -1 else 1 end as sign
+                       case normal_side when 'debit' then -1 else 1 end as sign, ledger
                 from accounts
                 union all
                 select debit_account, cast(null as text), coalesce(posted, 0), cast(0 as numeric),
-                       case when posted is null then amount else 0 end, cast(0 as numeric), null
+                       case when posted is null then amount else 0 end, cast(0 as numeric), null, ledger
                 from transfers
                 union all
                 select credit_account, cast(null as text), cast(0 as numeric), coalesce(posted, 0),
-                       cast(0 as numeric), case when posted is null then amount else 0 end, null
+                       cast(0 as numeric), case when posted is null then amount else 0 end, null, ledger
                 from transfers
                 union all
                 select part.debit_account, cast(null as text), cast(0 as numeric), cast(0 as numeric), -part.amount, cast(0 as numeric),
-                       null
+                       null, part.ledger
                 from open_parts as part
                 union all
                 select part.credit_account, cast(null as text), cast(0 as numeric), cast(0 as numeric), cast(0 as numeric), -part.amount,
-                       null
+                       null, part.ledger
                 from open_parts as part
             ) as lines
-            group by account
+            group by ledger, account
             """),
     ];
-
-    /// <summary>The index that the mirror itself needs.</summary>
-    public const string FirstIndex = "create index transactions_id on transactions (id)";
-
-    /// <summary>
-    /// The indexes for readers. They are created after the first load, which is much cheaper than maintaining them during it.
-    /// </summary>
-    public const string Indexes = """
-        create index if not exists transactions_effective_at on transactions (effective_at);
-        create index if not exists transactions_effective_day on transactions (effective_day);
-        create index if not exists transactions_reference on transactions (reference) where reference <> '';
-        create index if not exists transactions_reverses on transactions (reverses) where reverses is not null;
-        create index if not exists transactions_part_of on transactions (part_of) where part_of is not null;
-        create index if not exists transfers_debit_account on transfers (debit_account);
-        create index if not exists transfers_credit_account on transfers (credit_account);
-        """;
 
     /// <summary>Changes the accounts that are in <see cref="Changed"/>.</summary>
     public const string ChangeAccounts = """
@@ -184,20 +179,22 @@ internal static class MirrorSchema
             day_limit = changed.day_limit, month_limit = changed.month_limit, week_limit = changed.week_limit,
             metadata = case when changed.metadata_position is null then accounts.metadata else changed.metadata end,
             metadata_position = coalesce(changed.metadata_position, accounts.metadata_position)
-        from changed where accounts.id = changed.id;
+        from changed where accounts.ledger = changed.ledger and accounts.id = changed.id;
         """;
 
     /// <summary>Gives the transactions that are in <see cref="Marked"/> their metadata.</summary>
     public const string MarkTransactions = """
         update transactions set metadata = marked.metadata
-        from marked where transactions.shard = marked.shard and transactions.position = marked.position;
+        from marked
+        where transactions.ledger = marked.ledger and transactions.shard = marked.shard and transactions.position = marked.position;
         """;
 
     /// <summary>Gives transactions the authors that are in <see cref="Authored"/>.</summary>
     public const string NameAuthors = """
         update transactions set author = authored.author
         from authored
-        where transactions.shard = authored.shard and transactions.position between authored.first_position and authored.last_position;
+        where transactions.ledger = authored.ledger and transactions.shard = authored.shard
+            and transactions.position between authored.first_position and authored.last_position;
         """;
 
     /// <summary>Ends the reservations that are in <see cref="Ended"/>.</summary>
@@ -205,54 +202,28 @@ internal static class MirrorSchema
         update transactions set status = ended.status, ended_at = ended.ended_at, effective_at = ended.effective_at,
             effective_day = ended.effective_day, replaced_by = ended.replaced_by
         from ended
-        where transactions.shard = ended.shard and transactions.id = ended.id and ended.number <= 0;
+        where transactions.ledger = ended.ledger and +transactions.shard = ended.shard and transactions.id = ended.id and ended.number <= 0;
 
         update transfers set posted = ended.posted
-        from ended join transactions on transactions.shard = ended.shard and transactions.id = ended.id
-        where transfers.shard = transactions.shard and transfers.position = transactions.position
-            and ended.number in (transfers.number, -1);
+        from ended
+             join transactions on transactions.ledger = ended.ledger and +transactions.shard = ended.shard and transactions.id = ended.id
+        where transfers.ledger = transactions.ledger and transfers.shard = transactions.shard
+            and transfers.position = transactions.position and ended.number in (transfers.number, -1);
         """;
-}
 
-/// <summary>The type of a mirror's column. Each database has its own names for these types.</summary>
-internal enum ColumnType
-{
-    /// <summary>A <see cref="string"/>.</summary>
-    Text,
+    /// <summary>The index that the mirror itself needs.</summary>
+    public static string FirstIndexOf(MirrorScope scope) => $"create index transactions_id on transactions ({scope.KeyOf("id")})";
 
-    /// <summary>A <see cref="long"/>.</summary>
-    Number,
-
-    /// <summary>An <see cref="Ledger.Amount"/>.</summary>
-    Amount,
-
-    /// <summary>A <see cref="Ledger.Timestamp"/>.</summary>
-    Time,
-
-    /// <summary>The day of a <see cref="Ledger.Timestamp"/> in the ledger's time zone.</summary>
-    Day,
-
-    /// <summary>A <see cref="string"/> of JSON.</summary>
-    Json,
-}
-
-/// <summary>A column.</summary>
-/// <param name="Comment">Its description, for readers of the schema.</param>
-/// <param name="Of">Its value in a row.</param>
-internal sealed record MirrorColumn<T>(string Name, ColumnType Type, string Comment, Func<T, object?> Of);
-
-/// <summary>A table of a mirror, and how its rows are made.</summary>
-/// <param name="Key">The columns of its primary key.</param>
-/// <param name="Comment">A description of its rows, for readers of the schema.</param>
-internal sealed record MirrorTable<T>(string Name, string Key, string Comment, params MirrorColumn<T>[] Columns)
-{
-    /// <summary>The names of its columns, for a statement.</summary>
-    public string ColumnNames => string.Join(", ", Columns.Select(column => column.Name));
-
-    /// <summary>The definition that follows its name in a statement.</summary>
-    public string Definition(Func<ColumnType, string> typeName) => $"""
-        ( -- {Comment}
-        {string.Concat(Columns.Select(c => $"    {c.Name} {typeName(c.Type)}, -- {c.Comment}\n"))}    primary key ({Key})
-        )
+    /// <summary>
+    /// The indexes for readers. They are created after the first load, which is much cheaper than maintaining them during it.
+    /// </summary>
+    public static string IndexesOf(MirrorScope scope) => $"""
+        create index if not exists transactions_effective_at on transactions (effective_at);
+        create index if not exists transactions_effective_day on transactions (effective_day);
+        create index if not exists transactions_reference on transactions (reference) where reference <> '';
+        create index if not exists transactions_reverses on transactions ({scope.KeyOf("reverses")}) where reverses is not null;
+        create index if not exists transactions_part_of on transactions ({scope.KeyOf("part_of")}) where part_of is not null;
+        create index if not exists transfers_debit_account on transfers ({scope.KeyOf("debit_account")});
+        create index if not exists transfers_credit_account on transfers ({scope.KeyOf("credit_account")});
         """;
 }

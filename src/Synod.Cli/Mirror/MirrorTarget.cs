@@ -8,7 +8,7 @@ namespace Synod.Cli;
 /// <summary>Where a mirror is.</summary>
 /// <param name="Name">Its name in messages, without the password of a connection string.</param>
 /// <param name="Connect">Makes the database, not yet connected.</param>
-internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase> Connect)
+internal sealed record MirrorTarget(string Name, Func<MirrorScope, MirrorDatabase> Connect)
 {
     /// <summary>Reads a URL or a connection string of PostgreSQL, or the name of a file.</summary>
     /// <exception cref="CliException">It is neither.</exception>
@@ -19,15 +19,15 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
             return text.Contains("://", StringComparison.Ordinal)
                 ? throw CliException.Usage(
                     "--to: for PostgreSQL, use a postgres:// URL, or --to \"Host=localhost;Database=books;Username=mirror\".")
-                : new MirrorTarget(text, _ => new SqliteMirror(new SqliteConnection(
-                    new SqliteConnectionStringBuilder { DataSource = text, Pooling = false }.ToString())));
+                : new MirrorTarget(text, scope => new SqliteMirror(
+                    new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = text, Pooling = false }.ToString()), scope));
         }
 
         try
         {
             if (PostgresUrl.Parse(text) is not { Schema: null, Settings: var settings })
             {
-                throw CliException.Usage("--to takes no schema: a mirror's schema has the name of its ledger.");
+                throw CliException.Usage("--to takes no schema: a mirror's schema has the name of its ledger or pattern.");
             }
 
             settings.Pooling = false;
@@ -42,7 +42,7 @@ internal sealed record MirrorTarget(string Name, Func<LedgerName, MirrorDatabase
             using var trial = new NpgsqlConnection(settings.ConnectionString);
             return new MirrorTarget(
                 $"{settings.Host}/{settings.Database}",
-                ledger => new PostgresMirror(new NpgsqlConnection(settings.ConnectionString), ledger));
+                scope => new PostgresMirror(new NpgsqlConnection(settings.ConnectionString), scope));
         }
         catch (Exception exception) when (exception is ArgumentException or FormatException)
         {

@@ -1,24 +1,69 @@
+using Synod.Client;
+
 namespace Synod.Cli;
 
-/// <summary>Completes the blocks that an older version wrote without their authors or grants, which takes a second reading.</summary>
+/// <summary>Upgrades the mirror of a named ledger that an older version wrote. No older version mirrored a pattern.</summary>
 internal static class OlderRows
 {
     // This many blocks, or rows, are written at a time. An interruption loses no more.
     private const int AtOnce = 4_096;
 
-    /// <summary>How many blocks have to be read again.</summary>
-    public static double BlocksIn(IEnumerable<MirroredShard> shards) => shards.Sum(shard => (double)(shard.Height - shard.CompleteHeight));
+    /// <summary>Checks that the tables are of this ledger, and adds all that they lack.</summary>
+    /// <exception cref="CliException">They are of another ledger, and stay as they were.</exception>
+    public static async Task UpgradeAsync(CommandSession session, MirrorDatabase database, LedgerDetails details)
+    {
+        var ledger = MirroredLedger.Of(details);
+        var progress = await database.ReadProgressAsync(session.Cancel);
+        if (progress.Any(rows => rows.Key != ledger.Name))
+        {
+            throw MirroredShard.OtherChain();
+        }
 
-    /// <summary>Reads the blocks again, and writes their authors and grants.</summary>
+        MirroredShard[] shards = [.. progress[ledger.Name]];
+        if (shards.Length > 0)
+        {
+            MirroredShard.CheckAreOf(shards, details);
+        }
+
+        if (!await database.NamesLedgersAsync(session.Cancel))
+        {
+            await CheckOwnerAsync(session, ledger.Name, shards);
+        }
+
+        await database.UpgradeAsync(session.Cancel);
+        await database.FillDaysAsync(ledger.Calendar, session.Cancel);
+        var blocks = shards.Sum(shard => (double)(shard.Height - shard.CompleteHeight));
+        if (blocks > 0)
+        {
+            await session.Output.WithProgressAsync("older rows", blocks, bar => CompleteAsync(session, database, ledger, shards, bar));
+        }
+    }
+
+    // The upgrade writes the ledger's name into all rows, so the name must be right. A block's hash covers it.
+    private static async Task CheckOwnerAsync(CommandSession session, LedgerName ledger, MirroredShard[] shards)
+    {
+        if (Array.Find(shards, one => one.Height > 0) is not { } shard)
+        {
+            return;
+        }
+
+        var block = await session.Client.ReadBlockAsync(ledger, shard.Number, shard.Height, session.Cancel);
+        if (ShardFeed.Decode(block, new ShardKey(ledger, shard.Number), shard.Height).Header.Hash() != shard.Block)
+        {
+            throw MirroredShard.OtherChain();
+        }
+    }
+
+    /// <summary>Reads the blocks again that were written without their authors or grants, and writes those.</summary>
     /// <returns>How many blocks there were.</returns>
-    public static async Task<long> CompleteAsync(
-        CommandSession session, MirrorDatabase database, IEnumerable<MirroredShard> shards, IProgress<double> progress)
+    private static async Task<long> CompleteAsync(
+        CommandSession session, MirrorDatabase database, MirroredLedger ledger, MirroredShard[] shards, ProgressBar progress)
     {
         var reader = new ChainReader(session.Client, session.Cancel);
         var read = 0L;
         foreach (var shard in shards)
         {
-            var key = new ShardKey(session.Ledger, shard.Number);
+            var key = new ShardKey(ledger.Name, shard.Number);
             var height = shard.CompleteHeight;
             var rows = new MissingRows(shard);
             await foreach (var block in reader.BlocksAsync(key, height + 1, shard.Height))
@@ -28,7 +73,7 @@ internal static class OlderRows
                 progress.Report(++read);
                 if (height == shard.Height || height % AtOnce == 0 || rows.Authors.Count + rows.Grants.Count >= AtOnce)
                 {
-                    await database.WriteAsync(rows, session.Cancel);
+                    await database.WriteAsync(ledger, rows, session.Cancel);
                     rows = new MissingRows(rows.After);
                 }
             }

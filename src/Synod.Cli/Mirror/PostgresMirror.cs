@@ -4,40 +4,37 @@ using NpgsqlTypes;
 
 namespace Synod.Cli;
 
-/// <summary>A mirror in PostgreSQL, in a schema that is named like the ledger.</summary>
+/// <summary>A mirror in PostgreSQL, in a schema that is named like its ledger or pattern.</summary>
 internal sealed class PostgresMirror : MirrorDatabase
 {
     private readonly NpgsqlConnection _connection;
-    private readonly string _schema;
-    private string _timeZone = LedgerCalendar.Utc;
 
-    public PostgresMirror(NpgsqlConnection connection, LedgerName ledger)
-        : base(connection)
-    {
-        _connection = connection;
-        _schema = $"\"{ledger}\"";
-    }
+    public PostgresMirror(NpgsqlConnection connection, MirrorScope scope)
+        : base(connection, scope) => _connection = connection;
 
-    protected override string EffectiveDay => $"(effective_at at time zone '{_timeZone}')::date";
+    private string Schema => $"\"{Scope}\"";
 
     protected override string Find(string name) => $"""
         select count(*) from pg_class c join pg_namespace n on n.oid = c.relnamespace
         where n.nspname = current_schema() and c.relname = '{name}'
         """;
 
+    protected override string FindComment(string view) => $"select obj_description(to_regclass('{Schema}.{view}'), 'pg_class')";
+
     protected override async Task ConnectAsync(CancellationToken cancellationToken)
     {
         await _connection.OpenAsync(cancellationToken);
 
         // A crash of the database may lose the last commits. That is safe: the progress is lost with them, so their blocks are read again.
-        await ExecuteAsync($"set search_path to {_schema}; set synchronous_commit to off", cancellationToken);
+        await ExecuteAsync($"set search_path to {Schema}; set synchronous_commit to off", cancellationToken);
         if (await ReadAsync("select current_schema()", cancellationToken) is DBNull)
         {
-            await ExecuteAsync($"create schema {_schema}", cancellationToken);
+            await ExecuteAsync($"create schema {Schema}", cancellationToken);
         }
-
-        _timeZone = await FindTimeZoneAsync(cancellationToken);
     }
+
+    protected override async Task<string> EffectiveDayAsync(LedgerCalendar calendar, CancellationToken cancellationToken) =>
+        $"(effective_at at time zone '{await FindTimeZoneAsync(calendar, cancellationToken)}')::date";
 
     // Texts are compared byte for byte, as in the ledger, and many times faster than by the rules of a language.
     protected override string TypeName(ColumnType type) => type switch
@@ -49,9 +46,6 @@ internal sealed class PostgresMirror : MirrorDatabase
         ColumnType.Json => "jsonb",
         _ => "text collate \"C\"",
     };
-
-    // Replaced and not dropped, so that users' dependent views and grants remain.
-    protected override string CreateOrReplace(string view) => $"create or replace view {view}";
 
     protected override async Task AddAsync<T>(MirrorTable<T> table, MirrorColumn<T> column, CancellationToken cancellationToken)
     {
@@ -66,13 +60,20 @@ internal sealed class PostgresMirror : MirrorDatabase
         await ExecuteAsync($"comment on table {table.Name} is '{table.Comment}'; {columns}", cancellationToken);
     }
 
-    protected override async Task CreateAsync(string view, string comment, string query, CancellationToken cancellationToken)
+    // Replaced and not dropped, so that users' dependent views and grants remain. A replacement resets options such as security_invoker,
+    // so it repeats them.
+    protected override async Task CreateAsync(MirrorView view, CancellationToken cancellationToken)
     {
-        await base.CreateAsync(view, comment, query, cancellationToken);
-        await ExecuteAsync($"comment on view {view} is '{comment}'", cancellationToken);
+        var options = await ReadAsync(
+            $"select array_to_string(reloptions, ', ') from pg_class where oid = to_regclass('{Schema}.{view.Name}')", cancellationToken);
+        var with = options is string { Length: > 0 } ? $" with ({options})" : "";
+        await ExecuteAsync(
+            $"create or replace view {view.Name}{with} as\n{view.Query};\ncomment on view {view.Name} is '{view.Comment}'",
+            cancellationToken);
     }
 
-    protected override async Task InsertAsync<T>(MirrorTable<T> table, IEnumerable<T> rows, CancellationToken cancellationToken)
+    protected override async Task InsertAsync<T>(
+        MirrorTable<T> table, MirroredLedger ledger, IEnumerable<T> rows, CancellationToken cancellationToken)
     {
         await using var copy = await _connection.BeginBinaryImportAsync(
             $"copy {table.Name} ({table.ColumnNames}) from stdin (format binary)", cancellationToken);
@@ -81,7 +82,7 @@ internal sealed class PostgresMirror : MirrorDatabase
             await copy.StartRowAsync(cancellationToken);
             foreach (var column in table.Columns)
             {
-                await WriteAsync(copy, column.Type, column.Of(row), cancellationToken);
+                await WriteAsync(copy, column.Type, column.ValueOf(row, ledger), cancellationToken);
             }
         }
 
@@ -92,27 +93,27 @@ internal sealed class PostgresMirror : MirrorDatabase
         $"comment on column {table.Name}.{column.Name} is '{column.Comment}';";
 
     // The database's host may have the ledger's zone only under another name.
-    private async Task<string> FindTimeZoneAsync(CancellationToken cancellationToken)
+    private async Task<string> FindTimeZoneAsync(LedgerCalendar calendar, CancellationToken cancellationToken)
     {
-        string[] names = [.. TimeZoneNames.AllOf(Calendar.TimeZone)];
+        string[] names = [.. TimeZoneNames.AllOf(calendar.TimeZone)];
         if (names.Length == 1)
         {
-            return Calendar.TimeZone;
+            return calendar.TimeZone;
         }
 
         await using var command = new NpgsqlCommand(
             "select name from pg_timezone_names where name = any($1) order by array_position($1, name) limit 1", _connection);
         command.Parameters.Add(new NpgsqlParameter { Value = names });
-        return await command.ExecuteScalarAsync(cancellationToken) as string ?? Calendar.TimeZone;
+        return await command.ExecuteScalarAsync(cancellationToken) as string ?? calendar.TimeZone;
     }
 
-    private Task WriteAsync(NpgsqlBinaryImporter copy, ColumnType type, object? value, CancellationToken stop) => value switch
+    private static Task WriteAsync(NpgsqlBinaryImporter copy, ColumnType type, object? value, CancellationToken stop) => value switch
     {
         null => copy.WriteNullAsync(stop),
         long number => copy.WriteAsync(number, NpgsqlDbType.Bigint, stop),
         Amount { Value: var amount } when amount <= ulong.MaxValue => copy.WriteAsync((decimal)amount, NpgsqlDbType.Numeric, stop),
         Amount { Value: var amount } => copy.WriteAsync((BigInteger)amount, NpgsqlDbType.Numeric, stop),
-        Timestamp time when type == ColumnType.Day => copy.WriteAsync(Calendar.DayOf(time), NpgsqlDbType.Date, stop),
+        DateOnly day => copy.WriteAsync(day, NpgsqlDbType.Date, stop),
         Timestamp time => copy.WriteAsync(time.ToDateTimeOffset().UtcDateTime, NpgsqlDbType.TimestampTz, stop),
         _ => copy.WriteAsync((string)value, type == ColumnType.Json ? NpgsqlDbType.Jsonb : NpgsqlDbType.Text, stop),
     };

@@ -13,38 +13,34 @@ internal sealed class SqliteMirror : MirrorDatabase
 
     private readonly SqliteConnection _connection;
 
-    public SqliteMirror(SqliteConnection connection)
-        : base(connection) => _connection = connection;
-
-    protected override string EffectiveDay => "day_of(effective_at)";
+    public SqliteMirror(SqliteConnection connection, MirrorScope scope)
+        : base(connection, scope) => _connection = connection;
 
     protected override string Find(string name) => $"select count(*) from sqlite_master where name = '{name}' collate nocase";
+
+    protected override string FindComment(string view) => $"select sql from sqlite_master where name = '{view}'";
 
     protected override async Task ConnectAsync(CancellationToken cancellationToken)
     {
         await _connection.OpenAsync(cancellationToken);
-        _connection.CreateFunction("day_of", (string time) => Timestamp.TryParse(time, out var moment) ? DayOf(moment) : null);
 
         // WAL mode lets others read meanwhile. A power cut may lose the last commits, but never part of one.
         await ExecuteAsync("pragma journal_mode = wal; pragma synchronous = normal; pragma secure_delete = on", cancellationToken);
-
-        // An older version's view shows rounded sums. One that a user has changed stays.
-        var (view, comment, query) = Array.Find(MirrorSchema.Views, one => one.Name == Balances);
-        if (await ReadAsync($"select sql from sqlite_master where name = '{view}'", cancellationToken) is string stored
-            && stored.EndsWith(query, StringComparison.Ordinal))
-        {
-            await using var transaction = await _connection.BeginTransactionAsync(cancellationToken);
-            await CreateAsync(view, comment, query, cancellationToken);
-            await transaction.CommitAsync(cancellationToken);
-        }
     }
 
-    // SQLite adds up amounts over 64 bits as floating-point numbers. Such a sum is null instead of rounded.
-    protected override Task CreateAsync(string view, string comment, string query, CancellationToken cancellationToken)
+    protected override Task<string> EffectiveDayAsync(LedgerCalendar calendar, CancellationToken cancellationToken)
+    {
+        _connection.CreateFunction(
+            "day_of", (string time) => Timestamp.TryParse(time, out var moment) ? TextOf(calendar.DayOf(moment)) : null);
+        return Task.FromResult("day_of(effective_at)");
+    }
+
+    // SQLite adds up amounts over 64 bits as floating-point numbers. Such a balance is null instead of rounded.
+    protected override Task CreateAsync(MirrorView view, CancellationToken cancellationToken)
     {
         var exact = string.Join(", ", Sums.Select(sum => $"case typeof({sum}) when 'integer' then {sum} end as {sum}"));
-        var select = view == Balances ? $"select account, asset, {exact} from (\n{query})" : query;
-        return base.CreateAsync(view, comment, select, cancellationToken);
+        var query = view.Name == Balances ? $"select account, asset, {exact}, ledger from (\n{view.Query})" : view.Query;
+        return ExecuteAsync($"drop view if exists {view.Name}; create view {view.Name} as -- {view.Comment}\n{query}", cancellationToken);
     }
 
     // The connection has no busy handler, so a checkpoint that a reader blocks returns 1 at once.
@@ -59,9 +55,8 @@ internal sealed class SqliteMirror : MirrorDatabase
         _ => "text",
     };
 
-    protected override string CreateOrReplace(string view) => $"drop view if exists {view}; create view {view}";
-
-    protected override Task InsertAsync<T>(MirrorTable<T> table, IEnumerable<T> rows, CancellationToken cancellationToken)
+    protected override Task InsertAsync<T>(
+        MirrorTable<T> table, MirroredLedger ledger, IEnumerable<T> rows, CancellationToken cancellationToken)
     {
         using var insert = _connection.CreateCommand();
         var values = table.Columns.Select(column => insert.Parameters.Add(new SqliteParameter("@" + column.Name, null))).ToArray();
@@ -72,7 +67,7 @@ internal sealed class SqliteMirror : MirrorDatabase
             cancellationToken.ThrowIfCancellationRequested();
             for (var i = 0; i < values.Length; i++)
             {
-                values[i].Value = ValueOf(table.Columns[i].Type, table.Columns[i].Of(row));
+                values[i].Value = Storable(table.Columns[i].ValueOf(row, ledger));
             }
 
             insert.ExecuteNonQuery();
@@ -81,12 +76,12 @@ internal sealed class SqliteMirror : MirrorDatabase
         return Task.CompletedTask;
     }
 
-    private string DayOf(Timestamp moment) => Calendar.DayOf(moment).ToString("O", CultureInfo.InvariantCulture);
+    private static string TextOf(DateOnly day) => day.ToString("O", CultureInfo.InvariantCulture);
 
-    private object ValueOf(ColumnType type, object? value) => value switch
+    private static object Storable(object? value) => value switch
     {
         null => DBNull.Value,
-        Timestamp moment when type == ColumnType.Day => DayOf(moment),
+        DateOnly day => TextOf(day),
         Amount { Value: var amount } when amount <= long.MaxValue => (long)amount,
         Amount or Timestamp => Convert.ToString(value, CultureInfo.InvariantCulture)!,
         _ => value,

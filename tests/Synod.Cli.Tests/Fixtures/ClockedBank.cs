@@ -28,6 +28,8 @@ internal sealed class ClockedBank : IAsyncDisposable
         _app.MapSynodGateway().AllowAnonymous();
     }
 
+    public string Url => _app.Urls.Single();
+
     public static async Task<ClockedBank> StartAsync()
     {
         var bank = new ClockedBank();
@@ -52,7 +54,7 @@ internal sealed class ClockedBank : IAsyncDisposable
     /// <summary>Runs command lines of words without spaces, which must succeed.</summary>
     public async Task RunAsync(params string[] lines)
     {
-        var environment = new Dictionary<string, string> { ["SYNOD_SERVER"] = _app.Urls.Single(), ["SYNOD_LEDGER"] = "bank" };
+        var environment = new Dictionary<string, string> { ["SYNOD_SERVER"] = Url, ["SYNOD_LEDGER"] = "bank" };
         foreach (var line in lines)
         {
             var run = await CliRun.Of(CliRun.Split(line), environment: environment);

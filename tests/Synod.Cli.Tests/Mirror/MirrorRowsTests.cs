@@ -15,6 +15,8 @@ public sealed class MirrorRowsTests : IDisposable
     private readonly Scratch _directory = new();
     private LedgerCalendar _calendar = LedgerCalendar.OfUtc;
 
+    private MirroredLedger Mirrored => new(Bank, _calendar);
+
     private string File => _directory["bank.db"];
 
     public void Dispose() => _directory.Dispose();
@@ -97,6 +99,40 @@ public sealed class MirrorRowsTests : IDisposable
         };
     }
 
+    // A reservation of version 2.0 drew when it was made. Now only its captures and its post draw.
+    [Theory]
+    [InlineData(true, "50|30")]
+    [InlineData(false, "80|0")]
+    public async Task Credit_counts_when_it_is_posted_whenever_its_reservation_drew(bool drawsWhenReserved, string remainingAndReserved)
+    {
+        var expiry = new Timestamp(Now.Microseconds + 1);
+        var asset = Asset.Parse("EUR/2");
+        Entry[] entries =
+        [
+            new AccountOpened(Now, Cash, asset, NormalSide.Credit, Overdraft.Unlimited, null),
+            new AccountOpened(Now, Ada, asset, NormalSide.Credit, Overdraft.None, null),
+            Post("plan", 100) with { Additions = Changes(GrantChangeKind.Given, 100) },
+            new TransactionReserved(Now, Id("job"), Spends(50), default, null, null)
+            {
+                Additions = drawsWhenReserved ? Changes(GrantChangeKind.Drawn, 50) : null,
+            },
+            new TransactionPosted(Now, Id("part"), Spends(20), default, null, null)
+            {
+                Additions = Changes(GrantChangeKind.Drawn, 20) with { Capture = new Capture(Id("job"), false, null) },
+            },
+        ];
+
+        await WriteAsync(entries);
+
+        Assert.Equal([remainingAndReserved], await ReadAsync("select remaining, reserved from grants"));
+        Assert.Equal(["cash|100|20|0|80"], await ReadAsync("select giver, given, used, lapsed, outstanding from credit_months"));
+
+        static TransferList Spends(UInt128 amount) => new([new Transfer(Ada, Cash, new Amount(amount))]);
+
+        Additions Changes(GrantChangeKind kind, UInt128 amount) =>
+            new() { GrantChanges = new([new GrantChange(0, kind, Id("plan"), expiry, Cash, new Amount(amount))]) };
+    }
+
     [Theory]
     [InlineData(0ul, false, "Ada")]
     [InlineData(0ul, true, "Ada")]
@@ -128,7 +164,7 @@ public sealed class MirrorRowsTests : IDisposable
         batch.Erasures.Add(new MirroredErasure(0, new MetadataErased(new MetadataOwner(Ada), [0])));
 
         await using var database = await OpenAsync();
-        await database.WriteAsync(batch, default);
+        await database.WriteAsync(Mirrored, batch, default);
 
         Assert.Equal(["ada|"], await ReadAsync("select id, metadata from accounts"));
     }
@@ -196,11 +232,7 @@ public sealed class MirrorRowsTests : IDisposable
         await WriteAsync([Post("large", (UInt128)ulong.MaxValue)]);
         if (hasOlderView)
         {
-            await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
-            await connection.OpenAsync();
-            await using var command = connection.CreateCommand();
-            command.CommandText = $"drop view balances; create view balances as -- Totals.\n{MirrorSchema.Views[^1].Query}";
-            await command.ExecuteNonQueryAsync();
+            await ReadAsync(MirrorOfVersion2Tests.AsItWas);
             await WriteAsync();
         }
 
@@ -244,8 +276,8 @@ public sealed class MirrorRowsTests : IDisposable
         await using var database = await OpenAsync();
         var batch = new MirrorBatch();
         batch.Add(none, first);
-        await database.WriteAsync(batch, default);
-        await Assert.ThrowsAsync<CliException>(() => database.WriteAsync(batch, default));
+        await database.WriteAsync(Mirrored, batch, default);
+        await Assert.ThrowsAsync<CliException>(() => database.WriteAsync(Mirrored, batch, default));
         Assert.Equal(["a"], await ReadAsync("select id from transactions"));
     }
 
@@ -269,8 +301,10 @@ public sealed class MirrorRowsTests : IDisposable
 
     private async Task<SqliteMirror> OpenAsync()
     {
-        var database = new SqliteMirror(new SqliteConnection($"Data Source={File};Pooling=False"));
-        await database.OpenAsync(1, _calendar, default);
+        var database = new SqliteMirror(new SqliteConnection($"Data Source={File};Pooling=False"), MirrorScope.Parse("bank"));
+        await database.OpenAsync(default);
+        await database.UpgradeAsync(default);
+        await database.BeginAsync(Mirrored, shards: 1, default);
         return database;
     }
 
@@ -286,7 +320,7 @@ public sealed class MirrorRowsTests : IDisposable
             before = BlockOf(entries, metadata, before);
             var batch = new MirrorBatch();
             mirrored = batch.Add(mirrored, before);
-            await database.WriteAsync(batch, default);
+            await database.WriteAsync(Mirrored, batch, default);
         }
     }
 

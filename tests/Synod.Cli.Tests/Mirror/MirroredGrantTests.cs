@@ -4,7 +4,7 @@ namespace Synod.Cli.Tests;
 public sealed class MirroredGrantTests : IDisposable
 {
     /// <summary>Removes what the tables of version 1.5 lack.</summary>
-    internal const string WithoutGrants = """
+    internal const string WithoutGrants = MirrorOfVersion2Tests.AsItWas + """
         drop view grants;
         drop table grant_changes;
         drop table grant_expiries;

@@ -1,0 +1,90 @@
+namespace Synod.Cli;
+
+/// <summary>A mirror's views for the finance of prepaid credit (docs/guides/mirror.md, "Credit by month").</summary>
+/// <remarks>They count only posted amounts. So it does not matter whether a reservation draws from grants when it is made.</remarks>
+internal static class CreditSchema
+{
+    private static readonly MirrorView Accounts = new(
+        "credit_accounts",
+        "An account of the credit of a customer: by default, one that has held a grant. You may replace this view.",
+        "select distinct ledger, account from grant_changes where pending = 0");
+
+    // reversals: an undo counts in the column of its original, so a refund lowers "used", and a chargeback lowers "given". The reversal of
+    //   an undo repeats the original.
+    // grant_lines: the posted changes of each grant, with a sign and their running total.
+    // grant_parts: a total below zero is a charge, which permanent money has paid. So only the change above zero belongs to the grant.
+    // parts: permanent money has each whole line of the account, less the parts of its grants.
+    private static readonly MirrorView Changes = new(
+        "credit_changes",
+        "What a transaction added to or took from the grants of one giver in a credit account. The giver is null for permanent money.",
+        """
+        with recursive reversals (ledger, id, is_undo) as (
+            select t.ledger, t.id, true
+            from transactions t join transactions original on original.ledger = t.ledger and original.id = t.reverses
+            where t.reverses is not null and original.reverses is null
+            union all
+            select t.ledger, t.id, not r.is_undo from reversals r join transactions t on t.ledger = r.ledger and t.reverses = r.id
+        ), grant_lines as (
+            select ledger, changed_by, account, giver, kind,
+                   case when kind in ('given', 'returned') then amount else -amount end as amount,
+                   sum(case when kind in ('given', 'returned') then amount else -amount end) over (
+                       partition by ledger, account, transaction_id, giver, original_expires_at order by position, number) as total
+            from grant_changes where pending = 0
+        ), grant_parts as (
+            select ledger, changed_by, account, giver, kind in ('drawn', 'lapsed') as is_debit, kind = 'lapsed' as is_lapse,
+                   case when total > 0 then total else 0 end - case when total > amount then total - amount else 0 end as amount
+            from grant_lines
+        ), parts as (
+            select ledger, changed_by as id, account, giver, is_debit, is_lapse, amount from grant_parts
+            union all
+            select ledger, changed_by, account, null, is_debit, false, -amount from grant_parts
+            union all
+            select t.ledger, t.id, a.debit_account, null, true, false, -a.posted
+            from transfers a join transactions t on t.ledger = a.ledger and t.shard = a.shard and t.position = a.position
+            where a.posted > 0
+            union all
+            select t.ledger, t.id, a.credit_account, null, false, false, a.posted
+            from transfers a join transactions t on t.ledger = a.ledger and t.shard = a.shard and t.position = a.position
+            where a.posted > 0
+        )
+        select * from (
+            select p.ledger, t.effective_day, p.id as transaction_id, p.account, a.asset, p.giver,
+                   sum(case when p.is_debit = coalesce(r.is_undo, false) then p.amount else 0 end) as given,
+                   sum(case when p.is_debit <> coalesce(r.is_undo, false) and not p.is_lapse then -p.amount else 0 end) as used,
+                   sum(case when p.is_lapse then -p.amount else 0 end) as lapsed
+            from parts p
+                 join accounts a on a.ledger = p.ledger and a.id = p.account
+                 join transactions t on t.ledger = p.ledger and t.id = p.id
+                 left join reversals r on r.ledger = p.ledger and r.id = p.id
+            where (p.ledger, p.account) in (select ledger, account from credit_accounts)
+            group by p.ledger, t.effective_day, p.id, p.account, a.asset, p.giver
+        ) as changes
+        where given <> 0 or used <> 0 or lapsed <> 0
+        """);
+
+    // Each ledger and giver gets a line of zeros for every month, so that the credit of an idle tenant is outstanding in that month too.
+    private static readonly MirrorView Months = new(
+        "credit_months",
+        "The credit of one giver in a ledger and month, and what is outstanding at its end. The giver is null for permanent money.",
+        """
+        with sums as (
+            select ledger, substr(cast(effective_day as text), 1, 7) as month, asset, giver,
+                   sum(given) as given, sum(used) as used, sum(lapsed) as lapsed
+            from credit_changes group by 1, 2, 3, 4
+        ), lines as (
+            select * from sums
+            union all
+            select g.ledger, m.month, g.asset, g.giver, 0, 0, 0
+            from (select distinct ledger, asset, giver from sums) as g cross join (select distinct month from sums) as m
+        )
+        select * from (
+            select ledger, month, asset, giver, sum(given) as given, sum(used) as used, sum(lapsed) as lapsed,
+                   sum(sum(given - used - lapsed)) over (partition by ledger, asset, giver order by month) as outstanding
+            from lines group by ledger, month, asset, giver
+        ) as months
+        where given <> 0 or used <> 0 or lapsed <> 0 or outstanding <> 0
+        """);
+
+    /// <summary>The views, each after those that it reads.</summary>
+    public static IEnumerable<MirrorView> Views => [Accounts, Changes, Months];
+}
