@@ -147,8 +147,8 @@ internal abstract partial class MirrorDatabase
             return true;
         }
 
-        // The first versions had no days, and their views lack today's comments.
-        if (added.Contains("effective_day") && MirrorSchema.Views.Contains(view))
+        // The views of the versions without authors lack some columns, and have other comments.
+        if (added.Contains("author") && MirrorSchema.Views.Contains(view))
         {
             return true;
         }

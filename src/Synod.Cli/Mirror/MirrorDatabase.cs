@@ -260,6 +260,9 @@ internal abstract partial class MirrorDatabase(DbConnection connection, MirrorSc
         {
             await ExecuteAsync($"create temporary table {staging.Name} {staging.Definition(scope, TypeName)}", cancellationToken);
             await InsertAsync(staging, ledger, rows, cancellationToken);
+
+            // Without statistics, the database takes the temporary table for a large one, and scans the mirror's table for each batch.
+            await ExecuteAsync($"analyze {staging.Name}", cancellationToken);
             await ExecuteAsync($"{update} drop table {staging.Name};", cancellationToken);
         }
     }

@@ -117,7 +117,7 @@ internal static class MirrorSchema
         new("effective_day", ColumnType.Day, "The day of that.", row => row.EffectiveAt),
         new("replaced_by", ColumnType.Text, "Its successor.", row => (row.Entry as PendingVoided)?.ReplacedBy?.Value));
 
-    // In the views and statements, a plus sign makes SQLite find a transaction by its id, and not among all transactions of its shard.
+    // In the views and statements, a plus sign makes SQLite find a transaction by its id, and not by its shard or position.
 
     /// <summary>The views, each after those that it reads. A new column comes last, or PostgreSQL cannot replace the view.</summary>
     public static readonly MirrorView[] Views =
@@ -208,7 +208,7 @@ internal static class MirrorSchema
         from ended
              join transactions on transactions.ledger = ended.ledger and +transactions.shard = ended.shard and transactions.id = ended.id
         where transfers.ledger = transactions.ledger and transfers.shard = transactions.shard
-            and transfers.position = transactions.position and ended.number in (transfers.number, -1);
+            and transfers.position = +transactions.position and ended.number in (transfers.number, -1);
         """;
 
     /// <summary>The index that the mirror itself needs.</summary>

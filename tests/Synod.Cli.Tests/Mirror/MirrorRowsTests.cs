@@ -69,6 +69,34 @@ public sealed class MirrorRowsTests : IDisposable
                 """));
     }
 
+    [Theory]
+    [InlineData("bank")]
+    [InlineData("b*")]
+    public async Task The_end_of_a_reservation_scans_no_table(string scope)
+    {
+        const int Rows = 5_000;
+        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await using var database = await OpenAsync(connection, scope);
+        var first = BlockOf([.. Enumerable.Range(0, Rows).Select(number => Reserve($"r-{number}", 10))], null);
+        var (reservations, ending) = (new MirrorBatch(), new MirrorBatch());
+        var mirrored = reservations.Add(new MirroredShard(0, 0, 0, Hash256.Zero), first);
+        ending.Add(mirrored, BlockOf([new PendingVoided(Now, Id("r-7"))], null, first));
+        await database.WriteAsync(Mirrored, reservations, default);
+        var steps = 0;
+        SQLitePCL.raw.sqlite3_progress_handler(connection.Handle, 1, CountStep, null);
+
+        await database.WriteAsync(Mirrored, ending, default);
+
+        Assert.InRange(steps, 1, Rows);
+        Assert.Equal(["r-7"], await ReadAsync("select id from transactions join transfers using (shard, position) where posted = 0"));
+
+        int CountStep(object state)
+        {
+            steps++;
+            return 0;
+        }
+    }
+
     [Fact]
     public async Task A_reservation_may_end_in_the_block_that_made_it()
     {
@@ -299,9 +327,11 @@ public sealed class MirrorRowsTests : IDisposable
             [.. (metadata ?? new Dictionary<int, Metadata>()).Select(pair => new Attachment(pair.Key, default, pair.Value))]);
     }
 
-    private async Task<SqliteMirror> OpenAsync()
+    private Task<SqliteMirror> OpenAsync() => OpenAsync(new SqliteConnection($"Data Source={File};Pooling=False"), "bank");
+
+    private async Task<SqliteMirror> OpenAsync(SqliteConnection connection, string scope)
     {
-        var database = new SqliteMirror(new SqliteConnection($"Data Source={File};Pooling=False"), MirrorScope.Parse("bank"));
+        var database = new SqliteMirror(connection, MirrorScope.Parse(scope));
         await database.OpenAsync(default);
         await database.UpgradeAsync(default);
         await database.BeginAsync(Mirrored, shards: 1, default);

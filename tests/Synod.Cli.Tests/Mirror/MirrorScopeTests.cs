@@ -1,8 +1,9 @@
 using Synod.Ledger;
+using Synod.Server;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>The values of <c>synod mirror --ledger</c>.</summary>
+/// <summary>The values of <c>synod mirror --ledger</c>, and the services and keys with which a pattern works.</summary>
 public sealed class MirrorScopeTests
 {
     [Theory]
@@ -37,6 +38,43 @@ public sealed class MirrorScopeTests
 
         Assert.Equal(ExitCode.Usage, run.Code);
         Assert.Contains("--ledger or $SYNOD_LEDGER", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_key_for_one_ledger_mirrors_it_only_by_its_name()
+    {
+        using var files = new Scratch();
+        await RunningServer.CreateStoreAsync(files.Data);
+        var admin = await CliRun.Of(["key", "create", "ops", "--may", "administer", "--json", "--data", files.Data]);
+        await using var server = await RunningServer.StartAsync(files.Data);
+        server.Key = admin.Json.GetProperty("secret").GetString()!;
+        await server.OpenBankAsync();
+        server.Key = (await server.RunAsync("key create reports --may bank/read --json")).Json.GetProperty("secret").GetString()!;
+
+        var run = await server.RunAsync("mirror", "--once", "--ledger", "b*", "--to", files["bank.db"]);
+
+        Assert.Equal(ExitCode.Refused, run.Code);
+        Assert.Contains("Use a key that may read all ledgers", run.Error, StringComparison.Ordinal);
+        await server.MirrorAsync("bank", files["bank.db"]);
+    }
+
+    [Fact]
+    public async Task A_read_replica_serves_a_pattern()
+    {
+        using var files = new Scratch();
+        await using var source = await RunningServer.StartAsync(files.Data);
+        await Following.OpenBankAsync(source.Url, shards: 2, files["trust"]);
+        await using var replica = await RunningServer.StartFollowerAsync(
+            files["copy"], files["trust"], new FollowedService(new Uri(source.Url)));
+        await Following.CaughtUpAsync(replica.Url, source.Url);
+
+        await source.MirrorAsync("bank", files["bank.db"]);
+        await replica.MirrorAsync("*", files["all.db"]);
+
+        const string Balances = "select ledger, account, balance from balances order by account";
+        var expected = await MirroredTables.ReadAsync(files["bank.db"], Balances);
+        Assert.NotEmpty(expected);
+        Assert.Equal(expected, await MirroredTables.ReadAsync(files["all.db"], Balances));
     }
 
     [Fact]
