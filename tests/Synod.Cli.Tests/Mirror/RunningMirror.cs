@@ -11,7 +11,7 @@ internal sealed class RunningMirror : IAsyncDisposable
     private readonly ConcurrentQueue<string> _requests = new();
     private readonly Task<int> _run;
 
-    /// <param name="intercept">May delay a request with this path, or answer it in place of the service.</param>
+    /// <param name="intercept">May delay a request with this path and query, or answer it in place of the service.</param>
     public RunningMirror(RunningServer server, string[] options, Func<string, Task<HttpResponseMessage?>>? intercept = null)
     {
         var host = new CliHost
@@ -64,7 +64,7 @@ internal sealed class RunningMirror : IAsyncDisposable
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             requests.Enqueue(request.RequestUri!.PathAndQuery);
-            var answer = intercept is null ? null : await intercept(request.RequestUri.AbsolutePath).WaitAsync(cancellationToken);
+            var answer = intercept is null ? null : await intercept(request.RequestUri.PathAndQuery).WaitAsync(cancellationToken);
             return answer ?? await base.SendAsync(request, cancellationToken);
         }
     }

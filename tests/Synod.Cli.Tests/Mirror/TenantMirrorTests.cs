@@ -109,7 +109,9 @@ public sealed class TenantMirrorTests : IAsyncLifetime, IDisposable
         await SignUpAsync(1);
         using var broken = new ManualResetEventSlim();
         await using var mirror = new RunningMirror(_server, ["--to", File], path => Task.FromResult(
-            path == "/v1/heads" && broken.IsSet ? new HttpResponseMessage(HttpStatusCode.NotFound) : null));
+            broken.IsSet && path.StartsWith("/v1/heads", StringComparison.Ordinal)
+                ? new HttpResponseMessage(HttpStatusCode.NotFound)
+                : null));
         await mirror.UntilPrintedAsync("is up to date");
 
         broken.Set();
@@ -118,6 +120,45 @@ public sealed class TenantMirrorTests : IAsyncLifetime, IDisposable
         broken.Reset();
 
         await UntilAsync(mirror, Balances, "tenant-1|200");
+    }
+
+    // The first case leaves only the list of changes. The second empties that too, and lets an hour pass, so that all heads are read.
+    [Theory]
+    [InlineData("?since=", 0)]
+    [InlineData("since=", 2)]
+    public async Task A_block_that_the_polls_miss_is_found_later(string emptied, int hours)
+    {
+        await SignUpAsync(1);
+        await using var mirror = new RunningMirror(_server, ["--to", File], path => Task.FromResult(
+            path.Contains(emptied, StringComparison.OrdinalIgnoreCase) ? NoHeads() : null));
+        await mirror.UntilPrintedAsync("is up to date");
+
+        await PayAsync(1, "delayed");
+
+        await UntilAsync(mirror, Balances, "tenant-1|200");
+
+        HttpResponseMessage NoHeads()
+        {
+            var now = Timestamp.From(TimeProvider.System.GetUtcNow().AddHours(hours));
+            var body = new StringContent($$"""{"now": "{{now}}", "heads": []}""", null, "application/json");
+            return new HttpResponseMessage(HttpStatusCode.OK) { Content = body };
+        }
+    }
+
+    [Fact]
+    public async Task Rows_that_the_database_refuses_stop_only_their_tenant()
+    {
+        await _server.MirrorAsync(Pattern, File);
+        await ReadAsync("""
+            create trigger refuse before insert on transfers when new.ledger = 'tenant-1' begin select raise(abort, 'Not this one.'); end
+            """);
+        await SignUpAsync(1, 2);
+
+        var run = await _server.RunAsync("mirror", "--once", "--ledger", Pattern, "--to", File);
+
+        Assert.Equal(ExitCode.LinesRefused, run.Code);
+        Assert.Equal(["tenant-2|100"], await ReadAsync(Balances));
+        Assert.Equal(["tenant-1"], await ReadAsync(Problems + " where problem like '%Not this one.%'"));
     }
 
     [Fact]
