@@ -7,7 +7,7 @@ internal static class CreditSchema
     private static readonly MirrorView Accounts = new(
         "credit_accounts",
         "An account of the credit of a customer: by default, one that has held a grant. You may replace this view.",
-        "select distinct ledger, account from grant_changes where pending = 0");
+        "select distinct ledger, account from grant_changes");
 
     // reversals: an undo counts in the column of its original, so a refund lowers "used", and a chargeback lowers "given". The reversal of
     //   an undo repeats the original.

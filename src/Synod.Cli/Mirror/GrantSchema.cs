@@ -52,9 +52,9 @@ internal static class GrantSchema
                    sum(case when held > 0 then held else 0 end) as reserved, sum(unspent) as unspent
             from (
                 select c.ledger, c.account, c.transaction_id, c.giver, c.original_expires_at,
-                       sum(case when c.kind = 'given' and c.pending = 0 then c.amount else 0 end) as given,
+                       sum(case when c.kind = 'given' then c.amount else 0 end) as given,
                        sum(case when c.kind = 'lapsed' then c.amount else 0 end) as lapsed,
-                       sum(case when r.id is null or c.kind <> 'drawn' then 0 when c.pending = 1 then c.amount else -c.amount end) as held,
+                       sum(case when r.id is null then 0 when c.pending = 1 then c.amount else -c.amount end) as held,
                        sum(case when c.pending = 1 then 0 when c.kind in ('given', 'returned') then c.amount else -c.amount end) as unspent
                 from grant_changes c
                      left join transactions r on r.ledger = c.ledger and r.id = c.reservation and +r.shard = c.shard
@@ -63,7 +63,6 @@ internal static class GrantSchema
             ) as by_reservation
             group by ledger, account, transaction_id, giver, original_expires_at
         ) as g join accounts a on a.ledger = g.ledger and a.id = g.account
-        where g.given > 0
         """);
 
     /// <summary>The indexes for readers, which are created with <see cref="MirrorSchema.IndexesOf"/>.</summary>

@@ -41,6 +41,13 @@ internal sealed class MirroredGrants
         for (var number = 0; number < changes.Count; number++)
         {
             var change = changes[number];
+
+            // A scheduled payment only promises its grant. Its posting gives it, and lists it again.
+            if (change.Kind == GrantChangeKind.Given && entry is TransactionReserved)
+            {
+                continue;
+            }
+
             var transfer = transfers[change.Transfer];
             var holder = change.Kind is GrantChangeKind.Given or GrantChangeKind.Returned ? transfer.Credit : transfer.Debit;
             Changes.Add(new MirroredGrantChange(shard, position, number, entry, id, holder, change));

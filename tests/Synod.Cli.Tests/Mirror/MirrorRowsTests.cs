@@ -161,6 +161,24 @@ public sealed class MirrorRowsTests : IDisposable
             new() { GrantChanges = new([new GrantChange(0, kind, Id("plan"), expiry, Cash, new Amount(amount))]) };
     }
 
+    [Fact]
+    public void A_scheduled_grant_is_given_once_when_it_is_posted()
+    {
+        var given = new GrantChange(0, GrantChangeKind.Given, Id("plan"), new Timestamp(Now.Microseconds + 1), Cash, new Amount(100));
+        var gives = new Additions { GrantChanges = new([given]) };
+        var header = BlockOf([Post("a", 1), Post("b", 1)], null).Header;
+        Entry[] entries =
+        [
+            Reserve("plan", 100) with { Additions = gives }, new PendingPosted(Now, Id("plan"), Moves(100)) { Additions = gives },
+        ];
+        var grants = new MirroredGrants();
+
+        // The entries' bytes do not matter to a mirror.
+        grants.Add(new Block(header, [default, default], entries, []));
+
+        Assert.Equal((1ul, Ada, false), grants.Changes.Select(row => (row.Position, row.Holder, row.IsPending)).Single());
+    }
+
     [Theory]
     [InlineData(0ul, false, "Ada")]
     [InlineData(0ul, true, "Ada")]
