@@ -77,4 +77,7 @@ public enum ProofFault
 
     /// <summary>The <see cref="WitnessPolicy"/> does not list the origin, or too few of its witnesses have cosigned.</summary>
     NotWitnessed,
+
+    /// <summary>The statement is of another ledger, account or period than the verifier expects.</summary>
+    Unexpected,
 }

@@ -205,21 +205,22 @@ internal readonly struct ReceiptTie(IReadOnlyList<VerifiedReceipt> parts)
             : prepared;
     }
 
-    private Entry Decode(int part) => Decode(parts, part);
+    private Entry Decode(int part) => Decode(parts[part], parts.Count > 1 ? part + 1 : null);
 
     /// <summary>The entry that a part proves.</summary>
+    /// <param name="part">The part.</param>
+    /// <param name="number">Its number from 1, for the message; null if it is the only part.</param>
     /// <exception cref="ProofException">The part is not a valid entry.</exception>
-    internal static Entry Decode(IReadOnlyList<VerifiedReceipt> parts, int part)
+    internal static Entry Decode(VerifiedReceipt part, int? number)
     {
         try
         {
-            return EntryCodec.Decode(parts[part].Entry);
+            return EntryCodec.Decode(part.Entry);
         }
         catch (FormatException e)
         {
             throw new ProofException(
-                ProofFault.Malformed, parts.Count > 1 ? part + 1 : null, null,
-                "its proof is valid, but its content is not an entry: " + e.Message);
+                ProofFault.Malformed, number, null, "its proof is valid, but its content is not an entry: " + e.Message);
         }
     }
 

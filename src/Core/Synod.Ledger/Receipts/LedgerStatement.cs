@@ -4,7 +4,8 @@ namespace Synod.Ledger;
 
 /// <summary>
 /// A verified statement (docs/reference/formats.md, "Statement"): a balance, and all postings to the account since an earlier one. Postings
-/// only ever add to an account's debits and credits, so a missing one shows in the totals.
+/// only ever add to an account's debits and credits, so a missing one shows in the totals. It is one file in recorded order:
+/// <see cref="StatementVerifier"/> also takes closed periods, and statements of any size.
 /// </summary>
 /// <param name="Begin">The account's opening, or an earlier balance; null if the file proves a balance alone.</param>
 /// <param name="Postings">The postings in between, in the order of the chain.</param>
@@ -37,72 +38,13 @@ public sealed record LedgerStatement(
 
     private static LedgerStatement Of(IReadOnlyList<VerifiedReceipt> parts)
     {
-        var last = parts.Count - 1;
-        var end = ReceiptTie.Decode(parts, last) as BalanceStated
-            ?? throw ReceiptTie.Fault(last, "it states no balance, and a statement ends with one.");
-        var proven = new ProvenEntry<BalanceStated>(end, parts[last]);
-        if (last == 0)
-        {
-            return new LedgerStatement(null, [], proven);
-        }
-
-        var begin = ReceiptTie.Decode(parts, 0);
-        var (debits, credits) = begin switch
-        {
-            AccountOpened opened when opened.Id == end.Id => (BigInteger.Zero, BigInteger.Zero),
-            BalanceStated stated when stated.Id == end.Id => Posted(stated),
-            _ => throw ReceiptTie.Fault(0, $"it is neither the opening of the account '{end.Id}' nor a balance of it."),
-        };
-        var postings = new List<StatementPosting>(last - 1);
-        for (var i = 1; i <= last; i++)
-        {
-            if (parts[i].Checkpoint.Origin != parts[0].Checkpoint.Origin || parts[i].Index <= parts[i - 1].Index)
-            {
-                throw ReceiptTie.Fault(i, "it does not come after the part before it in the same chain.");
-            }
-
-            if (i < last)
-            {
-                var posting = PostingOf(parts, i, end.Id);
-                postings.Add(posting);
-                debits += posting.Debits;
-                credits += posting.Credits;
-            }
-        }
-
-        var (allDebits, allCredits) = Posted(end);
-        return (debits, credits) == (allDebits, allCredits)
-            ? new LedgerStatement(new ProvenEntry<Entry>(begin, parts[0]), postings, proven)
+        var tie = new StatementTie(expected: null);
+        List<StatementPosting> postings = [.. parts.SkipLast(1).Select(tie.Add).OfType<StatementPosting>()];
+        var statement = tie.Finish(parts[^1]);
+        return statement.End is (BalanceStated end, var proof)
+            ? new LedgerStatement(parts.Count > 1 ? statement.Begin : null, postings, new ProvenEntry<BalanceStated>(end, proof))
             : throw new ProofException(
-                ProofFault.Untied,
-                $"The statement is not complete: debits of {allDebits - debits} and credits of {allCredits - credits} are missing, in "
-                + "minor units.");
-    }
-
-    private static (BigInteger Debits, BigInteger Credits) Posted(BalanceStated stated) =>
-        (stated.Totals.DebitsPosted.Value, stated.Totals.CreditsPosted.Value);
-
-    private static StatementPosting PostingOf(IReadOnlyList<VerifiedReceipt> parts, int part, AccountId account)
-    {
-        var entry = ReceiptTie.Decode(parts, part);
-        IReadOnlyList<Transfer> transfers = entry switch
-        {
-            TransactionPosted posted => posted.Transfers,
-            PendingPosted posted => posted.Transfers,
-            HoldCommitted committed => committed.Transfers,
-            _ => [],
-        };
-        var debits = BigInteger.Zero;
-        var credits = BigInteger.Zero;
-        foreach (var (debit, credit, amount) in transfers)
-        {
-            debits += debit == account ? amount.Value : 0;
-            credits += credit == account ? amount.Value : 0;
-        }
-
-        return debits.IsZero && credits.IsZero
-            ? throw ReceiptTie.Fault(part, $"it posts nothing to the account '{account}'.")
-            : new StatementPosting(new ProvenEntry<Entry>(entry, parts[part]), debits, credits);
+                ProofFault.Unexpected, $"The statement is of a closed period. Verify it with {nameof(StatementVerifier)}.");
     }
 }
 

@@ -106,7 +106,17 @@ public static class ReceiptVerifier
         return new string(text, 0, written);
     }
 
-    private static VerifiedReceipt Verify(Receipt receipt, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
+    /// <summary>Verifies a part whose note is the same as that of a verified one.</summary>
+    /// <exception cref="ProofException">The entry is not in the signed tree.</exception>
+    internal static VerifiedReceipt VerifyBeside(Receipt receipt, VerifiedReceipt sameNote)
+    {
+        var leafHash = MerkleHash.Leaf(receipt.Entry.Span);
+        CheckInclusion(receipt, leafHash, sameNote.Checkpoint);
+        return sameNote with { Entry = receipt.Entry, Index = receipt.Index, LeafHash = leafHash };
+    }
+
+    /// <exception cref="ProofException">The part proves nothing.</exception>
+    internal static VerifiedReceipt Verify(Receipt receipt, IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
     {
         var (checkpoint, key, witnesses) = OpenCheckpoint(receipt.Note, receipt.LinesBeforeNote, trusted, policy);
         var leafHash = MerkleHash.Leaf(receipt.Entry.Span);
