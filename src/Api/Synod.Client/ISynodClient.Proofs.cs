@@ -72,7 +72,7 @@ public partial interface ISynodClient
 
     /// <summary>
     /// Reads a balance proof with history, without verifying it. It proves an account's balance and all postings that led to it, and a
-    /// verifier detects any omission.
+    /// verifier detects any omission. It is one file of at most 16 MiB: <see cref="ReadRecordedStatementFilesAsync"/> has no limit.
     /// </summary>
     /// <param name="from">
     /// The index of the entry to continue from: the last one of an earlier proof, or one from <see cref="ListStatedBalancesAsync"/>. 0
@@ -87,6 +87,36 @@ public partial interface ISynodClient
     /// </exception>
     Task<byte[]> ReadStatementProofAsync(
         LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads the files that prove all postings of an account in a closed period, whatever their number, without verifying them. A caller
+    /// with write permission has the balances at the period's two ends recorded, if they never were.
+    /// </summary>
+    /// <param name="period">The effective dates, such as a month from <see cref="SynodPeriods.ReadPeriodAsync"/>. It needs an end.</param>
+    /// <returns>The bytes of each file, in order. A <see cref="StatementVerifier"/> verifies them. They may be saved as one file.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.BooksOpen"/>: the books are not closed for the whole period.</para>
+    /// <para><see cref="ProblemCodes.NotFound"/>: a balance is not recorded yet, and the caller may only read.</para>
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    IAsyncEnumerable<byte[]> ReadStatementFilesAsync(
+        LedgerName ledger, AccountId id, LedgerPeriod period, CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Reads the files that prove all postings of an account that were recorded between two entries, whatever their number, without
+    /// verifying them.
+    /// </summary>
+    /// <param name="from">The index of a balance from <see cref="ListStatedBalancesAsync"/>, or 0 for the account's opening.</param>
+    /// <param name="to">The index of a later such balance; null for the current balance, which the ledger records for this.</param>
+    /// <returns>The bytes of each file, in order. A <see cref="StatementVerifier"/> verifies them. They may be saved as one file.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.MalformedRequest"/>: an index is not that of a stated balance of the account.</para>
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    IAsyncEnumerable<byte[]> ReadRecordedStatementFilesAsync(
+        LedgerName ledger, AccountId id, ulong from = 0, ulong? to = null, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Lists the entries that state an account's balance for a proof. <see cref="ReadStatementProofAsync"/> can begin at any of them.

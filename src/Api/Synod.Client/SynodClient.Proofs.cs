@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Synod.Proofs;
 
@@ -8,6 +9,7 @@ namespace Synod.Client;
 public sealed partial class SynodClient
 {
     private const string PlainText = "text/plain";
+    private const string StatementFiles = "/statement/files";
 
     private string WitnessedQuery => _options.Witnessed ? "witnessed=true" : "";
 
@@ -59,6 +61,19 @@ public sealed partial class SynodClient
         var path = WithQuery(
             ApiPath.Account(ledger, id) + "/statement", string.Create(CultureInfo.InvariantCulture, $"from={from}"), WitnessedQuery);
         return (await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken)).Body;
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<byte[]> ReadStatementFilesAsync(
+        LedgerName ledger, AccountId id, LedgerPeriod period, CancellationToken cancellationToken = default) =>
+        ReadFilesAsync(ApiPath.Account(ledger, id) + StatementFiles, PeriodQuery(period), cancellationToken);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<byte[]> ReadRecordedStatementFilesAsync(
+        LedgerName ledger, AccountId id, ulong from = 0, ulong? to = null, CancellationToken cancellationToken = default)
+    {
+        var query = JoinQuery([Query<ulong>("from", from), Query("to", to)]);
+        return ReadFilesAsync(ApiPath.Account(ledger, id) + StatementFiles, query, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -126,6 +141,18 @@ public sealed partial class SynodClient
     {
         var request = ApiRequest.Get(ApiPath.BlockPage(ledger, shard, from), "application/octet-stream");
         return (await _sender.SendAsync(request, cancellationToken)).Body;
+    }
+
+    private async IAsyncEnumerable<byte[]> ReadFilesAsync(
+        string path, string query, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var address = WithQuery(path, query, WitnessedQuery);
+        while (address is not null)
+        {
+            var answer = await _sender.SendAsync(ApiRequest.Get(address, PlainText), cancellationToken);
+            yield return answer.Body;
+            address = answer.NextPage is { } next ? path + next : null;
+        }
     }
 
     private async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)

@@ -3,12 +3,15 @@ using Synod.Engine.Ports;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Contract;
+using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
 // docs/reference/api/README.md: receipts, proofs of balances, "Blocks" and "Tiles".
 public partial class Scenario
 {
+    private const string Files = Ada + "/statement/files";
+
     [ContractFact]
     public Task Receipts_verify_with_the_published_keys() => RunAsync(async bank =>
     {
@@ -74,6 +77,51 @@ public partial class Scenario
         await bank.GetAsync($"accounts/my:bob/statement?from={ofCash}").IsMalformed("query.from");
         await bank.GetAsync(Ada + "/statement?from=999").IsMalformed("query.from");
         await bank.GetAsync("accounts/my:nobody/proof").Refuses("404 account-not-found");
+    });
+
+    [ContractFact]
+    public Task A_closed_month_is_proved_in_a_series_of_files_even_after_an_erasure() => RunAsync(Feature.Closing, async bank =>
+    {
+        const int Chats = 1_000;
+        const string January = Files + "?period=2026-01";
+        var chats = Enumerable.Range(0, Chats).Select(i => $$"""
+            {"id": "my:{{i}}", "transfers": [{"debit": "my:ada", "credit": "my:cash", "amount": "1"}], "effectiveAt": "2026-01-15"}
+            """);
+        await bank.PayAsync("my:december", Chats, Dated("2025-12-31")).Is(201);
+        await bank.PayAsync("my:january", 7, Dated("2026-01-01")).Is(201);
+        await bank.PostAsync("transactions", $"[{string.Join(',', chats)}]").Is(200);
+        await MarkAsync(bank, "my:1", """{"user": "Ada"}""").Is(200);
+        await bank.DeleteAsync("transactions/my:1/metadata").Is(200);
+        await bank.GetAsync(January).Refuses("422 books-open");
+        await bank.PutAsync("closed", """{"before": "2026-02"}""").Is(200);
+
+        var (month, files) = await VerifyFilesAsync(bank, January);
+        var (dates, _) = await VerifyFilesAsync(bank, Files + "?effectiveFrom=2025-12&effectiveBefore=2026-01");
+
+        Assert.Equal((2, Chats + 1, Chats, 7), (files, (int)month.Postings, (int)month.Opening, (int)month.Closing));
+        Assert.Equal(month.Begin.Entry, dates.End.Entry);
+        Assert.Equal(month.End.Entry, await ProvenAsync(bank, Ada + "/proof/2026-01"));
+        await bank.GetAsync(January + "&from=0").IsMalformed("query");
+        await bank.GetAsync(Files + "?effectiveBefore=2026-02").IsMalformed("query");
+        await bank.GetAsync(January + "&cursor=abc").IsMalformed("query.cursor");
+    });
+
+    [ContractFact]
+    public Task A_stretch_between_two_stated_balances_is_proved_in_recorded_order() => RunAsync(async bank =>
+    {
+        var stated = new List<ulong>();
+        foreach (var amount in (int[])[1, 20, 300])
+        {
+            await bank.PayAsync($"my:{amount}", amount).Is(201);
+            stated.Add((await VerifyFilesAsync(bank, Files)).Statement.End.Proof.Index);
+        }
+
+        var (stretch, _) = await VerifyFilesAsync(bank, $"{Files}?from={stated[0]}&to={stated[1]}");
+
+        Assert.Equal((1, 1, 21), ((int)stretch.Postings, (int)stretch.Opening, (int)stretch.Closing));
+        await bank.GetAsync(Files + "?from=999").IsMalformed("query.from");
+        await bank.GetAsync(Files + "?to=999").IsMalformed("query.to");
+        await bank.GetAsync("accounts/my:nobody/statement/files").Refuses("404 account-not-found");
     });
 
     [ContractFact]
@@ -168,6 +216,22 @@ public partial class Scenario
         await bank.GetAsync("shards/9/blocks/1/votes").Refuses("404 shard-not-found");
         await bank.GetAsync(blocks + "/0/votes").IsMalformed("path.height");
     });
+
+    // Follows the header Link through all files of a statement.
+    private static async Task<(VerifiedStatement Statement, int Files)> VerifyFilesAsync(
+        Bank bank, string first, WitnessPolicy? policy = null)
+    {
+        var verifier = new StatementVerifier(expected: null, await KeysAsync(bank), policy);
+        var files = 0;
+        for (var address = first; address is not null; files++)
+        {
+            var file = await bank.GetAsync(address).Is(200);
+            verifier.Add(file.Bytes);
+            address = file.Headers.TryGetValue("Link", out var link) ? Files + link.Split('<', '>')[1] : null;
+        }
+
+        return (verifier.Finish(), files);
+    }
 
     private static async Task<IReadOnlyList<VerifierKey>> KeysAsync(Bank bank) => TrustedKeys.Parse(await bank.TextAsync("key/history"));
 }

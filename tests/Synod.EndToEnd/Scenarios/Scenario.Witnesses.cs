@@ -30,6 +30,7 @@ public partial class Scenario
         Assert.Equal(bank.Shards, policy.Origins.Count);
         Assert.Equal(LedgerReceipt.Verify(ordinary, keys).Subject.Entry, LedgerReceipt.Verify(receipt.Text, keys, policy).Subject.Entry);
         Assert.Single(LedgerStatement.Verify(await bank.TextAsync(Ada + "/statement" + Witnessed), keys, policy).Postings);
+        Assert.Equal(1, (await VerifyFilesAsync(bank, Files + Witnessed, policy)).Statement.Postings);
         ReceiptVerifier.VerifyBundle((await bank.PutAsync(January + Witnessed).Is(200)).Text, keys, policy);
         foreach (var path in new[] { Ada + "/receipt", Ada + "/proof", January })
         {

@@ -74,6 +74,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
                 HeadList cached => cached.Heads.Single(head => head.Ledger == LedgerName.Directory).Shard,
                 TransactionReceipt receipt => receipt.Entry.ToString(),
                 byte[] file => Unsigned(Encoding.UTF8.GetString(file)),
+                List<byte[]> files => Unsigned(string.Concat(files.Select(Encoding.UTF8.GetString))),
                 string or CheckpointProof => Unsigned(result.ToString()!),
                 _ => result,
             }));
@@ -117,6 +118,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
         "limit" or "pageSize" => Size,
         "changes" => Array.Empty<KeyLogChange>(),
         "trusted" => Keys,
+        "period" when parameter.Member.Name == nameof(ISynodClient.ReadStatementFilesAsync) => new LedgerPeriod(default, Closed),
         _ when parameter.ParameterType == typeof(LedgerQuery) => new LedgerQuery { Prefix = Ledger.Value },
         _ when parameter.HasDefaultValue => parameter.DefaultValue,
         "after" or "effectiveFrom" or "effectiveBefore" or "declaration" => null,

@@ -118,6 +118,8 @@ public sealed class SameCallsTests : IAsyncLifetime
         await AssertFailsSameAsync(422, "books-open", client => client.ProveClosedBalanceAsync(Shop, Ada, month));
         await _app.Ledger.CloseBooksAsync(Shop, Timestamp.From(new DateTimeOffset(2020, 1, 31, 10, 0, 0, TimeSpan.Zero)));
         await AssertSameAsync(client => client.ProveClosedBalanceAsync(Shop, Ada, month));
+        await AssertSameAsync(async client =>
+            await client.ReadStatementFilesAsync(Shop, Ada, await client.ReadPeriodAsync(Shop, "2020-01")).SingleAsync());
         await AssertFailsSameAsync(404, "account-not-found", client => client.ProveClosedBalanceAsync(Shop, AccountId.Parse("x"), month));
     }
 

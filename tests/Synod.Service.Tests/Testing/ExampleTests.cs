@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Testing.Tests;
 
@@ -30,6 +31,41 @@ public class ExampleTests
         time.Advance(TimeSpan.FromDays(7));
 
         Assert.Equal(95.00m, await market.CanBePaidOutAsync("ada"));
+    }
+
+    [Fact]
+    public async Task A_closed_month_is_proved_saved_and_verified()
+    {
+        var time = new FakeTimeProvider(new DateTimeOffset(2026, 1, 15, 0, 0, 0, TimeSpan.Zero));
+        await using var ledger = new SynodTestLedger(time);
+        var (client, shop, euro) = (ledger.Client, LedgerName.Parse("shop"), Asset.Parse("EUR/2"));
+        var (bank, ada) = (AccountId.Parse("bank"), AccountId.Parse("ada"));
+        await client.CreateLedgerAsync(shop);
+        await client.OpenAccountsAsync(shop, [new(bank, euro) { Overdraft = Overdraft.Unlimited }, new(ada, euro)]);
+        await client.SubmitManyAsync(
+            shop, [.. Enumerable.Range(0, 1_001).Select(i => new SubmitTransaction(TransactionId.Parse($"{i}"), Cents(2)))]);
+        time.Advance(TimeSpan.FromDays(20));
+        await client.CloseBooksAsync(shop, Timestamp.From(time.GetUtcNow()));
+        var keys = TrustedKeys.Parse(await client.ReadKeyHistoryAsync(shop));
+        using var saved = new MemoryStream();
+
+        var expected = ExpectedStatement.OfPeriod(shop, ada, "2026-01", timeZone: "UTC");
+        var verifier = new StatementVerifier(expected, keys);
+        var january = await client.ReadPeriodAsync(shop, "2026-01");
+        await foreach (var file in client.ReadStatementFilesAsync(shop, ada, january))
+        {
+            verifier.Add(file);
+            await saved.WriteAsync(file);
+        }
+
+        var statement = verifier.Finish();
+
+        Assert.Equal((1_001, 0, 2_002), ((int)statement.Postings, (int)statement.Opening, (int)statement.Closing));
+        var later = new StatementVerifier(expected, keys);
+        later.Add(saved.ToArray());
+        Assert.Equal(statement, later.Finish());
+
+        Transfer Cents(uint cents) => new(bank, ada, new Amount(cents));
     }
 
     [Fact]

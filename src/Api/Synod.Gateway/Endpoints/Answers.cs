@@ -37,13 +37,18 @@ internal static class Answers
     /// <summary>A list as CSV. The address of the next page, if there is one, is in the header <c>Link</c> (RFC 8288).</summary>
     public static IResult Csv<T>(HttpContext httpContext, CsvTable<T> table, IEnumerable<T> rows, string? next = null)
     {
+        LinkNext(httpContext, next);
+        return new WholeAnswer(table.Write(rows), CsvType + "; charset=utf-8");
+    }
+
+    /// <summary>Puts the address of the next page into the header <c>Link</c>, unless its cursor is null.</summary>
+    public static void LinkNext(HttpContext httpContext, string? next)
+    {
         if (next is not null)
         {
             var query = httpContext.Request.Query.Where(pair => pair.Key != "cursor").Append(new("cursor", next));
             httpContext.Response.Headers.Link = $"<{QueryString.Create(query)}>; rel=\"next\"";
         }
-
-        return new WholeAnswer(table.Write(rows), CsvType + "; charset=utf-8");
     }
 
     public static IResult NotFound(ProblemType type, string detail) => new ProblemAnswer(new Problem(type, detail));

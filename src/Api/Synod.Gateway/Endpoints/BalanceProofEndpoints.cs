@@ -42,6 +42,7 @@ internal static class BalanceProofEndpoints
                 Query = [QueryDoc.From, QueryDoc.Witnessed],
                 Problems = [ProblemType.LedgerNotFound, ProblemType.AccountNotFound, ProblemType.NotYours],
             });
+        StatementFileEndpoints.Map(routes);
         routes.MapGet("/v1/ledgers/{ledger}/accounts/{id}/stated-balances", ListAsync).Produces<StatedBalancePage>().Document(new()
         {
             Id = "GetStatedBalances",

@@ -53,6 +53,9 @@ internal static class CursorContent
         return new StatementPosition(BinaryPrimitives.ReadUInt64BigEndian(bytes), height);
     }
 
+    public static StatementPlace? StatementPlaceOf(byte[] bytes) =>
+        NumbersOf(bytes) is [var page, var last] ? new StatementPlace(page, last) : null;
+
     public static ChainPageStart? ChainPageStartOf(byte[] bytes)
     {
         if (bytes.Length < PlaceBytes || NumbersOf(bytes[PlaceBytes..]) is not [_, ..] heights)

@@ -129,6 +129,8 @@ internal sealed record QueryDoc(
         "from", "The index of the entry with which the last statement ended, or that of a balance that was proved. "
             + "Without it, the account's opening.");
 
+    public static QueryDoc To { get; } = new("to", "The index of the stated balance to end with. Without it, the current balance.");
+
     public static QueryDoc Order { get; } = new(
         "order",
         "desc: newest first. asc: oldest first. effective: postings, by their effective date, newest first, with the balances in "

@@ -24,7 +24,8 @@ internal sealed class ScanTurns(int turns)
         ListAccounts { Match: not null } or ListAccounts { LimitUsedPercent: not null } => true,
         ListAccounts { Filter: var filter } => filter is not { Search: "", Text: "", Metadata.IsEmpty: true, Asset: null },
         SumAccounts { Filter: var filter } => (filter.At ?? filter.EffectiveBefore ?? filter.EffectiveFrom) is not null,
-        _ => query is ListTransactions or ReadJournal or ReadStatement or ReadBalanceHistory or ProveBalance { From: not null },
+        ProveStatement or ProveBalance { From: not null } => true,
+        _ => query is ListTransactions or ReadJournal or ReadStatement or ReadBalanceHistory,
     };
 
     /// <summary>Waits for a turn, which must be released.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Synod.Ledger;
 using Synod.Proofs;
 using Synod.Storage.Memory;
@@ -63,6 +64,32 @@ public sealed class SignerChangeTests : IAsyncDisposable
         Assert.Equal("a", LedgerStatement.Verify(newKey, await KeysAsync(server, Bank)).End.Entry.Id.Value);
 
         async Task<string> ProveAsync() => (await server.RunAsync(Bank, new ProveBalance(AccountId.Parse("a"), null), default))!.File!;
+    }
+
+    [Fact]
+    public async Task The_statement_of_a_period_with_a_change_of_the_key_verifies_with_the_key_history()
+    {
+        var server = await _machine.StartWithBankAsync();
+        var (account, from) = (AccountId.Parse("a"), Timestamp.From(_machine.Time.GetUtcNow()));
+        var firstKeys = await KeysAsync(server, Bank);
+        await server.SubmitOneAsync(Pay("old-key", "world", "a", 1));
+        Use(_next, Whole(First));
+        await server.SubmitOneAsync(Pay("new-key", "world", "a", 2));
+        _machine.Time.Advance(TimeSpan.FromDays(1));
+        var before = Timestamp.From(_machine.Time.GetUtcNow());
+        await server.RunAsync(new CloseLedgerBooks(Bank, before), default);
+
+        var proof = await server.RunAsync(Bank, new ProvePeriodStatement(account, from, before, MayState: true), default);
+
+        Assert.Equal(3, Verify(TrustedKeys.Parse(await server.RunAsync(Bank, new ReadKeyHistory(), default))).Credits);
+        Assert.Equal(ProofFault.UnknownSigner, Assert.Throws<ProofException>(() => Verify(firstKeys)).Fault);
+
+        VerifiedStatement Verify(IReadOnlyList<VerifierKey> keys)
+        {
+            var verifier = new StatementVerifier(ExpectedStatement.OfDates(Bank, account, from, before), keys);
+            verifier.Add(Encoding.UTF8.GetBytes(Assert.IsType<StatementProof.File>(proof).Text));
+            return verifier.Finish();
+        }
     }
 
     [Fact]

@@ -35,6 +35,7 @@ internal static class HeaderDocs
         (status is "200" or "304" && doc.HasETag, "ETag", "The block that the read saw: \"<shard>.<height>.<hash>\"."),
         (status is "200" && doc.OtherType == MediaTypeNames.Text.Csv && doc.Query.Contains(QueryDoc.Cursor), "Link",
             "With CSV, the address of the next page, if there is one (RFC 8288)."),
+        (status is "200" && doc.Id == StatementFileEndpoints.Id, "Link", "The address of the next file, if there is one (RFC 8288)."),
         (status is "200" && doc.OtherType == MediaTypeNames.Text.EventStream, "X-Accel-Buffering",
             "With server-sent events: no, so that nginx passes each event on at once."),
         (status is "201", "Location", "Where it can be read."),

@@ -7,7 +7,7 @@ namespace Synod.Engine.Ledgers;
 /// <summary>
 /// Proves an account's balance, and optionally all postings that led to it (docs/reference/formats.md, "Statement"); null if there is no
 /// such account. Only entries can be proved, so the query first writes an entry that records the balance, unless an entry from today
-/// already has the current balance.
+/// already has the current balance. The proof is one file of limited size, and <see cref="ProveStatement"/> builds a series.
 /// </summary>
 /// <param name="Id">The account.</param>
 /// <param name="From">
@@ -16,11 +16,11 @@ namespace Synod.Engine.Ledgers;
 /// </param>
 public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<BalanceProof?>
 {
-    private const int LinesAtOnce = 1_000;
-    private const int ReceiptsAtOnce = 64;
-
     // A proof with more characters than this counts as long. A ledger builds only one long proof at a time, to bound its memory.
     private const int LongStatement = 1 << 20;
+
+    private static readonly string TooLong =
+        $"The statement has over {ReceiptBundle.MaxLength} characters. Get it in several files, from GET …/statement/files.";
 
     /// <inheritdoc/>
     public string Kind => "prove-balance";
@@ -33,21 +33,20 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<Bala
             return null;
         }
 
-        var shard = ledger.ShardOf(Id);
+        var parts = new StatementParts(ledger, Id);
         var file = new StringBuilder();
         var begin = From == 0 ? view.Account.OpenedAt : From;
         if (begin is { } first)
         {
-            if (await shard.RunAsync(new FindEntryReceipt(first), cancellationToken) is not { } receipt || !IsBeginning(receipt))
+            if (await parts.FindBoundAsync(first, cancellationToken) is not { } receipt)
             {
-                return new BalanceProof(null, $"Entry {first} of shard {shard.Key.Number} is not a stated balance of the account '{Id}'.");
+                return new BalanceProof(null, parts.NoBoundAt(first));
             }
 
             file.Append(receipt);
         }
 
-        var end = await shard.RunAsync(new FindStatedBalance(Id, BeginOfToday(ledger)), cancellationToken)
-            ?? await StateAsync(shard, cancellationToken);
+        var end = await parts.StateBalanceAsync(cancellationToken);
         if (end == begin)
         {
             // The entry at which the proof starts still records the current balance, so that entry's receipt is the whole proof.
@@ -57,7 +56,8 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<Bala
         var isLong = false;
         try
         {
-            for (ulong? next = begin + 1; next < end && file.Length <= ReceiptBundle.MaxLength;)
+            var page = begin + 1 < end ? new ReadStatement(Id, begin + 1, ReadStatement.MaxLimit, IsOldestFirst: true) : null;
+            while (page is not null && file.Length <= ReceiptBundle.MaxLength)
             {
                 if (!isLong && file.Length > LongStatement)
                 {
@@ -65,13 +65,11 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<Bala
                     isLong = true;
                 }
 
-                next = await AppendPostingsAsync(file, shard, next.Value, end, cancellationToken);
+                page = await parts.AppendPostingsAsync(file, page, end, cancellationToken);
             }
 
-            file.Append(await FindEntryReceipt.OfChosenAsync(shard, end, cancellationToken));
-            return file.Length > ReceiptBundle.MaxLength
-                ? new BalanceProof(null, $"The statement has over {ReceiptBundle.MaxLength} characters: begin with a newer balance.")
-                : new BalanceProof(file.ToString(), null);
+            file.Append(await FindEntryReceipt.OfChosenAsync(ledger.ShardOf(Id), end, cancellationToken));
+            return file.Length > ReceiptBundle.MaxLength ? new BalanceProof(null, TooLong) : new BalanceProof(file.ToString(), null);
         }
         finally
         {
@@ -80,51 +78,6 @@ public sealed record ProveBalance(AccountId Id, ulong? From) : ILedgerQuery<Bala
                 ledger.LongStatements.Release();
             }
         }
-    }
-
-    private static Timestamp BeginOfToday(LedgerShards ledger)
-    {
-        var calendar = LedgerCalendar.TryFind(ledger.Info.TimeZone, out var found) ? found : LedgerCalendar.OfUtc;
-        var today = calendar.DayOf(Timestamp.From(ledger.Time.GetUtcNow()));
-        return calendar.TryFind(today.ToDateTime(TimeOnly.MinValue), out var begin) ? begin : default;
-    }
-
-    private bool IsBeginning(string receipt) => EntryCodec.Decode(Receipt.Parse(receipt).Entry) switch
-    {
-        AccountOpened opened => opened.Id == Id,
-        BalanceStated stated => stated.Id == Id,
-        _ => false,
-    };
-
-    private async Task<ulong> StateAsync(IShard shard, CancellationToken cancellationToken) =>
-        (await shard.SubmitAsync([new StateBalance(Id)], default, cancellationToken))[0] switch
-        {
-            CommandResult.Done done => done.Place.Index,
-            CommandResult.Refused { Why: { Code: RefusalCode.NotYours } refusal } => throw new RefusedException(refusal),
-            CommandResult.Failed { Why: UnavailableException why } => throw why,
-            var other => throw new UnavailableException(
-                UnavailableReason.Overloaded, $"The balance of '{Id}' was not recorded in time. Try again.",
-                (other as CommandResult.Failed)?.Why),
-        };
-
-    /// <summary>
-    /// Reads one page of the account's statement, and appends the receipts of its postings before position <paramref name="end"/>.
-    /// </summary>
-    /// <returns>Where the next page begins; null if there is none.</returns>
-    private async Task<ulong?> AppendPostingsAsync(
-        StringBuilder file, IShard shard, ulong from, ulong end, CancellationToken cancellationToken)
-    {
-        var page = await shard.RunAsync(new ReadStatement(Id, from, LinesAtOnce, IsOldestFirst: true), cancellationToken);
-        var posted = page!.Lines.Where(line => line.Place.Index < end && line.HasPosted).Select(line => line.Place.Index);
-        ulong[] left = [.. posted];
-        while (left.Length > 0)
-        {
-            var receipts = await FindEntryReceipts.OfChosenAsync(shard, [.. left.Take(ReceiptsAtOnce)], cancellationToken);
-            file.AppendJoin("", receipts);
-            left = left[receipts.Count..];
-        }
-
-        return page.Next;
     }
 }
 
