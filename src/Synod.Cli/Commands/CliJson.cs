@@ -98,16 +98,18 @@ internal sealed record ReceiptPartReport(
     public IReadOnlyList<GrantChangeReport>? GrantChanges { get; init; }
 }
 
-/// <summary>A fetched statement: the file that it was written to, or its text.</summary>
-internal sealed record SavedStatement(string Account, string? File, string Statement);
+/// <summary>A fetched statement: the file that it was written to, and its text unless that is over 16 MiB.</summary>
+internal sealed record SavedStatement(string Account, string? File, string? Statement);
 
 /// <summary>The contents of a verified statement. Amounts are in minor units.</summary>
+/// <param name="Postings">Null if there are too many to list.</param>
 internal sealed record StatementReport(
-    bool Verified, string Ledger, string Shard, string Account, string Asset, StatedBalance? Begin, IReadOnlyList<ProvenPosting> Postings,
-    StatedBalance End, string SignedBy, IReadOnlyList<CosignatureReport>? Witnesses);
+    bool Verified, string Ledger, string Shard, string Account, string Asset, StatedBalance? Begin, IReadOnlyList<ProvenPosting>? Postings,
+    long PostingCount, StatedBalance End, string SignedBy, IReadOnlyList<CosignatureReport>? Witnesses);
 
 /// <summary>A balance, and the entry that proves it.</summary>
-internal sealed record StatedBalance(ulong Index, string Timestamp, string Balance);
+/// <param name="EffectiveBefore">The date of a closed period's balance; null for a balance as recorded.</param>
+internal sealed record StatedBalance(ulong Index, string Timestamp, string? EffectiveBefore, string Balance);
 
 /// <summary>An entry's posting to the account of a statement.</summary>
 internal sealed record ProvenPosting(ulong Index, string Timestamp, string EffectiveAt, string Transaction, string Debits, string Credits);

@@ -29,13 +29,7 @@ internal static class LedgerCommands
         var together = Parsed.Option<int?>(
             "--together", "1", "Keep accounts on one shard if their ids match up to the first colon. This cannot be changed later.",
             text => text == "1" ? ShardLayout.FirstPart : throw new FormatException("The only supported value is 1."));
-        var zone = Parsed.Option(
-            "--time-zone", "NAME", "The ledger's time zone, such as Europe/Prague. It cannot be changed later. Default: UTC.",
-            text => LedgerCalendar.TryFindName(text, out var exact)
-                ? exact
-                : throw new FormatException(
-                    "Unknown time zone. Use an IANA name such as Europe/Prague or America/New_York."),
-            () => LedgerCalendar.Utc);
+        var zone = PeriodOptions.TimeZoneOption("The ledger's time zone, such as Europe/Prague. It cannot be changed later. Default: UTC.");
         var command = new Command("create", "Create a ledger. Repeating the command changes nothing.") { name, shards, together, zone };
         return options.Online(command).Does(options, async session =>
         {

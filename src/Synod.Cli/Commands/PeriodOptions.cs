@@ -16,6 +16,14 @@ internal sealed class PeriodOptions
 
     public Option<TypedDate?> Before { get; } = TypedDate.EffectiveBeforeOption();
 
+    /// <summary><c>--time-zone NAME</c>, which is UTC by default.</summary>
+    public static Option<string> TimeZoneOption(string description) => Parsed.Option(
+        "--time-zone", "NAME", description,
+        text => LedgerCalendar.TryFindName(text, out var exact)
+            ? exact
+            : throw new FormatException("Unknown time zone. Use an IANA name such as Europe/Prague or America/New_York."),
+        () => LedgerCalendar.Utc);
+
     /// <summary>The two ends; null for one that was not given.</summary>
     public async Task<(Timestamp? From, Timestamp? Before)> EndsAsync(CommandSession session)
     {

@@ -8,6 +8,9 @@ namespace Synod.Cli;
 /// <summary>Files that prove something without a service: receipts and statements.</summary>
 internal static class ProofFiles
 {
+    private const int PieceBytes = 1 << 15;
+    private const string PartBorder = "\nc2sp.org/tlog-proof@v1\n";
+
     /// <summary><c>--output FILE</c></summary>
     public static Option<string> OutputOption()
     {
@@ -39,12 +42,31 @@ internal static class ProofFiles
     }
 
     /// <summary>Reads a proof, without the byte order mark and the changes of line ends that editors and mail programs make.</summary>
-    public static byte[] Read(string path)
+    public static byte[] Read(string path) =>
+        [.. Restore(new MemoryStream(InputFile.ReadAllBytes(path))).SelectMany(Encoding.Latin1.GetBytes)];
+
+    /// <summary>Reads a proof of any size as <see cref="Read"/> does, in small pieces.</summary>
+    public static IEnumerable<byte[]> ReadInPieces(string path)
     {
-        // Latin-1 keeps every byte, so that the verifier still refuses invalid UTF-8.
-        var bytes = InputFile.ReadAllBytes(path).AsSpan();
-        var text = Encoding.Latin1.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[Encoding.UTF8.Preamble.Length..] : bytes);
-        return Encoding.Latin1.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\n') + "\n");
+        using var file = InputFile.Open(path);
+        foreach (var piece in Restore(file))
+        {
+            yield return Encoding.Latin1.GetBytes(piece);
+        }
+    }
+
+    /// <summary>Reads the last part of a proof of any size. Of a file that is no proof, it returns some other text.</summary>
+    public static string ReadLastPart(string path)
+    {
+        using var file = InputFile.Open(path);
+        var last = "";
+        foreach (var piece in Restore(file).TakeWhile(_ => last.Length <= Receipt.MaxLength))
+        {
+            last += piece;
+            last = last[(last.LastIndexOf(PartBorder, StringComparison.Ordinal) + 1)..];
+        }
+
+        return Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(last));
     }
 
     /// <summary>Verifies a file against the keys that the user trusts.</summary>
@@ -62,6 +84,25 @@ internal static class ProofFiles
         {
             throw new CliException(ExitCode.VerificationFailed, $"{session.Get(path)} failed verification. {exception.Message}", exception);
         }
+    }
+
+    // The pieces are in Latin-1, which keeps every byte, so that the verifier still refuses invalid UTF-8.
+    private static IEnumerable<string> Restore(Stream file)
+    {
+        var buffer = new byte[PieceBytes];
+        string? lineEnds = null;
+        while (file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false) is > 0 and var count)
+        {
+            var start = lineEnds is null && buffer.AsSpan(0, count).StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
+            var text = lineEnds + Encoding.Latin1.GetString(buffer, start, count - start);
+
+            // Line ends wait for the next piece, since they may be the file's last, or half of a CRLF.
+            var end = Math.Max(text.AsSpan().TrimEnd("\r\n").Length, text.Length - PieceBytes);
+            lineEnds = text[end..];
+            yield return text[..end].Replace("\r\n", "\n", StringComparison.Ordinal);
+        }
+
+        yield return "\n";
     }
 }
 

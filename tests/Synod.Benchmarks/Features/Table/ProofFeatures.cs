@@ -1,3 +1,5 @@
+using Synod.Client;
+using Synod.Ledger;
 using Synod.Runtime;
 using static Synod.Benchmarks.Features.FeatureBooks;
 using static Synod.Benchmarks.Features.Turn;
@@ -9,6 +11,7 @@ internal static class ProofFeatures
 {
     private static readonly DateOnly ClosedMonth = DateOnly.FromDateTime(Start.Date);
     private static readonly string Month = $"{Start.Year}-01";
+    private static readonly LedgerPeriod ClosedPeriod = new(Timestamp.From(Start), Timestamp.From(Start.AddMonths(1)));
 
     public static Feature[] All { get; } =
     [
@@ -64,6 +67,12 @@ internal static class ProofFeatures
         {
             Before = t => t.Setup.ProveClosedBalanceAsync(t.Ledger, Cash, ClosedMonth),
             Http = t => t.Get($"accounts/{Cash}/proof/{Month}"),
+        },
+        new("proof: the statement of a closed month with 31 postings", "GetStatementFile")
+        {
+            Http = t => t.Get($"accounts/{Saver}/statement/files?period={Month}"),
+            Client = t => t.Client.ReadStatementFilesAsync(t.Ledger, Saver, ClosedPeriod).ToListAsync().AsTask(),
+            Cli = t => $"statement get {Saver} --month {Month} --output {t.New}.proof",
         },
         new("proof: list the proved balances", "GetStatedBalances")
         {
