@@ -170,8 +170,15 @@ export const putText = async address => (await request(`/v1${address}`, { method
  * Reads a page of a list as CSV, and the cursor of the next.
  * @param {string} address
  */
-export async function askCsv(address) {
-  const answer = await request(`/v1${address}`, { headers: { Accept: 'text/csv' } });
+export const askCsv = address => askPage(address, { headers: { Accept: 'text/csv' } });
+
+/**
+ * Reads a text, and the cursor of the next one.
+ * @param {string} address
+ * @param {{headers?: Record<string, string>, signal?: AbortSignal}} options
+ */
+export async function askPage(address, options) {
+  const answer = await request(`/v1${address}`, options);
   const next = /<(\?[^>]*)>; rel="next"/.exec(answer.headers.get('Link') ?? '')?.[1];
   return { text: await answer.text(), cursor: new URLSearchParams(next).get('cursor') };
 }

@@ -1,12 +1,15 @@
 // @ts-check
 // Compares the service's answers with the entries that it has signed.
 
+import { balanceOf } from '../verify/statement.js';
 import { Kind, provesMetadata } from '../verify/verify.js';
 import { dayOf, money, timeOf, unit } from './format.js';
 import { movesOf } from './payment.js';
 
 /** @import { Entry, Part, Transfer } from '../verify/types.js' */
 /** @typedef {{what: string, said: string, signed: string}} Difference */
+
+export { balanceOf };
 
 /** @type {Record<number, string>} */
 const STATUS = {
@@ -121,12 +124,6 @@ export function compareBalance(id, before, stated, after) {
     ['Credits', write(low.credits), write(isBetween ? low.credits : credits)],
   ]);
 }
-
-/**
- * The balance that an entry states, on the account's normal side; zero for the opening of an account.
- * @param {Entry} entry
- */
-export const balanceOf = ({ debits = 0n, credits = 0n, normalSide }) => normalSide === 'debit' ? debits - credits : credits - debits;
 
 /** @param {Api.Transaction['bounds'] | Entry['bounds']} bounds */
 const boundsOf = bounds => bounds?.map(({ account, atLeast, atMost }) => `${account} ${atLeast ?? ''}..${atMost ?? ''}`).join(', ');

@@ -2,7 +2,7 @@
 // Closed months, and the proof of an account's balance at the end of one.
 
 import { Kind, verifyReceipt } from '../verify/verify.js';
-import { askText, Problem, putText } from './api.js';
+import { askText, path, Problem, putText, withQuery } from './api.js';
 import { balanceOf } from './claims.js';
 import { h, saving } from './dom.js';
 import { amount, dayOf, monthAfter, period, timeOf } from './format.js';
@@ -38,10 +38,12 @@ export const closingProof = ({ ledger: { name: ledger }, rights }, id, month) =>
     throw new Alarm('The service sent the wrong proof', 'The proof is signed, but it is for another account or date.');
   }
 
+  const postings = withQuery(path(ledger, 'accounts', id, 'statement'), { period: month });
   return [
     verified('Closing balance verified in this browser',
       'The ledger signed a balance of ', h('b', amount(balanceOf(entry), asset)), ` for ${id} at the end of ${period(month)}. `,
       provenance(ledger, keys)),
-    h('p.actions', saving('Download the proof', `${id}.${month}.tlog-proof`, file)),
+    h('p.actions', saving('Download the proof', `${id}.${month}.tlog-proof`, file),
+      rights.readsAll && h('a.button', { href: postings }, 'Prove all postings of the month')),
   ];
 });

@@ -3,7 +3,7 @@
 
 import { ProofError, readChange, readCheckpointProof, readMembers, readPart, require, splitKeys } from './text.js';
 
-/** @import { Bytes, Checkpoint, Key, Member, Part, Signed } from './types.js' */
+/** @import { Bytes, Checkpoint, Key, Member, Note, Part, Signed } from './types.js' */
 /** @import { Policy } from './policy.js' */
 
 const HALF_OF_ORDER = 0x7fffffff800000007fffffffffffffffde737d56d38bcf4279dce5617e3192a8n;
@@ -13,16 +13,17 @@ const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const SPKI = /^3059301306072a8648ce3d020106082a8648ce3d03010703420004.{128}$/;
 
 /**
- * Verifies a part by itself.
- * @type {(text: string, keys: Key[], policy?: Policy) => Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
+ * Verifies a part by itself. `notes` remembers the verdicts on checkpoints, which the entries of one block share. Use it with only one set
+ * of keys and one policy.
+ * @type {(text: string, keys: Key[], policy?: Policy, notes?: Map<string, ReturnType<typeof openNote>>) =>
+ *   Promise<Omit<Part, 'entry'> & {bytes: Bytes}>}
  */
-export async function verifyPart(text, keys, policy) {
+export async function verifyPart(text, keys, policy, notes = new Map()) {
   const { bytes, index, path, note } = readPart(text);
-  const witnesses = await policy?.open(note) ?? [];
-
-  // With a policy no timeline inherits keys: a setback needs the verifier's consent.
-  const trusted = withInherited(note.origin, keys).filter(key => !(policy && key.isInherited));
-  const { keyId, signers } = await checkSignature(note, trusted, witnesses.length > 0);
+  const noteText = text.slice(text.indexOf('\n\n'));
+  const opened = notes.get(noteText) ?? openNote(note, keys, policy);
+  notes.set(noteText, opened);
+  const { keyId, signers, witnesses } = await opened;
   const steps = /** @type {Part['steps']} */ ([]);
   const leafHash = await sha256(Uint8Array.of(0), bytes);
   if (index >= note.size || !equal(await climb(leafHash, index, note.size, path, steps), note.root)) {
@@ -31,6 +32,15 @@ export async function verifyPart(text, keys, policy) {
 
   const { origin, size: treeSize, root, height } = note;
   return { bytes, index, leafHash, steps, keyId, signers, witnesses, origin, treeSize, root, height };
+}
+
+/** @type {(note: Note, keys: Key[], policy?: Policy) => Promise<Pick<Part, 'keyId' | 'signers' | 'witnesses'>>} */
+async function openNote(note, keys, policy) {
+  const witnesses = await policy?.open(note) ?? [];
+
+  // With a policy no timeline inherits keys: a setback needs the verifier's consent.
+  const trusted = withInherited(note.origin, keys).filter(key => !(policy && key.isInherited));
+  return { ...await checkSignature(note, trusted, witnesses.length > 0), witnesses };
 }
 
 /**

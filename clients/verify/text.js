@@ -1,11 +1,12 @@
 // @ts-check
 // The texts of receipts: each has exactly one form, so that every changed character is refused.
 
-/** @import { Bytes, Key, Member, Note, Signature, Signed } from './types.js' */
+/** @import { Bytes, Key, Member, Note, Pieces, Signature, Signed } from './types.js' */
 
 const MAGIC = 'c2sp.org/tlog-proof@v1';
 const BORDER = `\n${MAGIC}\n`;
 const [MAX_NOTE, MAX_PART, MAX_FILE, MAX_SIGNATURES, MAX_MEMBER_LIST] = [1 << 20, 1 << 22, 1 << 24, 64, 2800];
+const SLICE = 1 << 18;
 const MEMBER_LIST =
   /^synod members [123]\nledger ([^ \n]+) (\d{4}-\S{14})Z\n((?:member [a-z0-9-]{1,32} \S+\n)+)((?:issuer \P{White_Space}+ \S+\n)*)$/u;
 
@@ -34,6 +35,27 @@ export function splitParts(file) {
   }
 
   return [...parts, text.slice(start)];
+}
+
+/**
+ * The parts of a text of any length, a few at a time. It keeps only the part that is unfinished. An empty text has one, empty part.
+ * @param {Pieces} pieces The text, cut anywhere.
+ * @returns {AsyncGenerator<string[], void>}
+ */
+export async function* partsIn(pieces) {
+  const decoder = utf8Decoder();
+  let unfinished = '';
+  for await (const piece of typeof pieces === 'string' || pieces instanceof Uint8Array ? [pieces] : pieces) {
+    for (let start = 0; start < piece.length; start += SLICE) {
+      const slice = piece.slice(start, start + SLICE);
+      const parts = splitParts(unfinished + (typeof slice === 'string' ? slice : decodeUtf8(slice, decoder, true)));
+      unfinished = parts.pop() ?? '';
+      require(unfinished.length <= MAX_PART + BORDER.length, `a part has at most ${MAX_PART} characters.`);
+      yield parts;
+    }
+  }
+
+  yield [unfinished + decodeUtf8(new Uint8Array(), decoder)];
 }
 
 /**
@@ -211,10 +233,14 @@ export function readBase64(text) {
   return Uint8Array.from(binary, character => character.charCodeAt(0));
 }
 
-/** @type {(bytes: Uint8Array) => string} */
-function decodeUtf8(bytes) {
+function utf8Decoder() {
+  return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+}
+
+/** @param {Uint8Array} bytes */
+function decodeUtf8(bytes, decoder = utf8Decoder(), hasMore = false) {
   try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    return decoder.decode(bytes, { stream: hasMore });
   } catch {
     throw new ProofError('the bytes are not UTF-8.');
   }

@@ -74,7 +74,41 @@ export interface Options {
 /** `versions` are the entries that gave a transaction its metadata, by revision. */
 export interface Receipt { subject: Part; decision: Part | null; legs: Part[]; versions: Part[] }
 
-export interface Statement { begin: Part | null; postings: (Part & { debits: bigint; credits: bigint })[]; end: Part }
+/** An entry with its debits and credits of a statement's account. */
+export interface Posting extends Part { debits: bigint; credits: bigint }
+
+export interface Statement { begin: Part | null; postings: Posting[]; end: Part }
+
+/** A text, whole or cut anywhere. */
+export type Pieces = string | Uint8Array | Iterable<string | Uint8Array> | AsyncIterable<string | Uint8Array>;
+
+/** A statement is either of a closed `period`, or of the postings that were recorded between two entries. */
+export interface ExpectedStatement {
+  ledger: string;
+  account: string;
+
+  /** Such as `2026-11-30`, `2026-11`, `2026-Q4` or `2026`. It needs `timeZone`. */
+  period?: string;
+
+  /** The ledger's time zone, such as `UTC` or `Europe/Prague`. A statement does not name it. */
+  timeZone?: string;
+
+  /** The index of the stated balance at which it begins. Default: the account's opening. */
+  from?: bigint | number | string;
+
+  /** The index of the stated balance at which it ends. By default any is accepted, so check the time of `end`. */
+  to?: bigint | number | string;
+}
+
+export interface StatementOptions extends Options {
+  /** Gets each posting, in the statement's order. Rely on them only after the whole statement is verified. */
+  onPosting?: (posting: Posting) => unknown;
+}
+
+/** A complete statement. Its balances are on the account's normal side. That of a balance alone begins and ends with the same part. */
+export interface StatementSummary {
+  begin: Part; end: Part; opening: bigint; closing: bigint; postings: number; debits: bigint; credits: bigint;
+}
 
 // The types below are the verifier's own.
 

@@ -7,7 +7,7 @@ import { STRIDE } from '../conformance/effort.js';
 import { witnessCases } from '../conformance/witnesses.js';
 import { decodeEntry } from './entry.js';
 import { readKeys, sha256, verifyPart } from './proof.js';
-import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement } from './verify.js';
+import { continues, ProofError, provesMetadata, verifyCheckpoint, verifyReceipt, verifyStatement, verifyStatementFiles } from './verify.js';
 
 const golden = name => readFile(new URL(`../../tests/Synod.Core.Tests/Ledger/golden/${name}`, import.meta.url));
 const ofProofs = name => readFile(new URL(`../../tests/Synod.Core.Tests/Proofs/golden/${name}`, import.meta.url), 'utf8');
@@ -91,6 +91,50 @@ test('whatever is left out of a statement is missed by its amount', async () => 
 
   await assert.rejects(verifyStatement(texts.slice(0, -1).join(''), statementKeys), /states no balance/);
   await assert.rejects(verifyStatement([texts[0], texts[2], texts[1], ...texts.slice(3)].join(''), statementKeys), { part: 3 });
+});
+
+test('a golden statement gets its verdict wherever it is cut', async () => {
+  const known = JSON.parse(await golden('statements.json'));
+  const file = lines => lines.map(line => `${line}\n`).join('');
+  const cut = (bytes, size) => Array.from({ length: Math.ceil(bytes.length / size) }, (_, i) => bytes.subarray(i * size, (i + 1) * size));
+  for (const { name, parts: names, expected, fault, opening, closing, postings } of known.cases) {
+    const files = names.map(part => file(known.parts[part]));
+    for (const pieces of [files, files.join(''), cut(Buffer.from(files.join('')), 2)]) {
+      let seen = 0;
+      const verifying = verifyStatementFiles(pieces, [file(known.keys)], expected, { onPosting: () => seen++ });
+      if (fault) {
+        await assert.rejects(verifying, { name: 'ProofError', message: new RegExp(fault) }, name);
+      } else {
+        const found = await verifying;
+        assert.deepEqual([found.opening, found.closing, found.postings, seen].map(Number), [opening, closing, postings, postings], name);
+      }
+    }
+  }
+
+  await assert.rejects(verifyStatement(file(known.cases[0].parts.flatMap(part => known.parts[part])), [file(known.keys)]), /closed period/);
+});
+
+test('a statement that 2.0 issued verifies as a series, if it is rightly expected', async () => {
+  const account = { ledger: 'bank', account: 'customers:42' };
+  const verify = expected => verifyStatementFiles(statement, statementKeys, expected);
+  assert.equal((await verify(account)).closing, 2074n);
+  for (const wrong of [undefined, { ledger: 'bank' }, { ...account, period: '2026-01' }, { ...account, month: '2026-01' }]) {
+    await assert.rejects(verify(wrong), TypeError);
+  }
+
+  for (const [period, timeZone] of [['January', 'UTC'], ['2026-02-30', 'UTC'], ['2026-01', 'Prague']]) {
+    await assert.rejects(verify({ ...account, period, timeZone }), RangeError);
+  }
+});
+
+test('a part without an end is refused before it fills the memory', async () => {
+  function* endless() {
+    for (;;) {
+      yield 'x'.repeat(1 << 18);
+    }
+  }
+
+  await assert.rejects(verifyStatementFiles(endless(), statementKeys, null), /a part has at most/);
 });
 
 test('a signed change leads to the next key, and ends the time of the one before', async () => {

@@ -3,11 +3,11 @@
 
 import { readKeys } from '../../verify/proof.js';
 import { splitParts } from '../../verify/text.js';
-import { Kind, ProofError, verifyReceipt, verifyStatement } from '../../verify/verify.js';
+import { Kind, ProofError, verifyReceipt } from '../../verify/verify.js';
 import { balanceOf } from '../claims.js';
 import { dropZone, fact, form, h, later, put } from '../dom.js';
 import { amount, date, keyName, time, timeOf } from '../format.js';
-import { paper } from '../paper.js';
+import { paper, verifyPaper } from '../paper.js';
 import { table } from '../table.js';
 import { canVerify, keysOf, policyOf, removePolicy, requirePolicy, sentence, trustKeys } from '../trust.js';
 import { provenance, verified, verifying } from '../verdict.js';
@@ -16,6 +16,7 @@ import { captures, signature, terms } from './transaction.js';
 
 const MAGIC = 'c2sp.org/tlog-proof';
 const MOST_BYTES = 17 << 20;
+const PIECE_BYTES = 1 << 20;
 
 /** @type {Record<number, string>} */
 const EVENTS = {
@@ -103,18 +104,10 @@ async function trusted(ledger) {
 async function check({ name: ledger, timeZone }, file) {
   const keys = await keysOf(ledger);
   try {
-    if (file.size > MOST_BYTES) {
-      throw new ProofError('the file is too large. A proof has at most 16 MiB.');
-    }
-
-    // An editor or a mail program may have added a byte order mark, or changed the line ends and the last newline.
-    const text = `${(await file.text()).replaceAll('\r\n', '\n').trimEnd()}\n`;
-    const first = await verifyReceipt(splitParts(text)[0], [keys.text]).catch(() => null);
-    const isStatement = first?.subject.entry.kind === Kind.balanceStated || first?.subject.entry.kind === Kind.accountOpened;
     const options = { policy: policyOf(ledger) };
-    const content = isStatement
-      ? paper(await verifyStatement(text, [keys.text], options), text, timeZone)
-      : receipt(await verifyReceipt(text, [keys.text], options));
+    const content = await isStatement(file, keys.text)
+      ? paper(await verifyPaper(piecesOf(file), [keys.text], null, options), [file], timeZone)
+      : receipt(await verifyReceipt(await textOf(file), [keys.text], options));
     return [verified('Genuine', 'The ledger signed the contents of ', h('bdi', file.name), '. ', provenance(ledger, keys)), content];
   } catch (error) {
     if (!(error instanceof ProofError)) {
@@ -123,6 +116,51 @@ async function check({ name: ledger, timeZone }, file) {
 
     return h('div.note.alarm', { role: 'alert' }, h('strong', 'This file is not a valid proof'), h('p', sentence(error)));
   }
+}
+
+/**
+ * A statement begins with an opening or a balance. An opening or a closed balance without further parts is a receipt.
+ * @param {File} file
+ * @param {string} keys
+ */
+async function isStatement(file, keys) {
+  const [first, ...others] = splitParts(await textOf(file.slice(0, PIECE_BYTES)));
+  const kind = (await verifyReceipt(first, [keys]).catch(() => null))?.subject.entry.kind;
+  return kind === Kind.balanceStated || (others.length > 0 && (kind === Kind.accountOpened || kind === Kind.closedBalanceStated));
+}
+
+/** @param {Blob} file */
+async function textOf(file) {
+  if (file.size > MOST_BYTES) {
+    throw new ProofError('the file is too large. A receipt has at most 16 MiB.');
+  }
+
+  let text = '';
+  for await (const piece of piecesOf(file)) {
+    text += piece;
+  }
+
+  return text;
+}
+
+/**
+ * Reads a file in pieces. An editor or a mail program may have added a byte order mark, or changed the line ends and the last newline.
+ * @param {Blob} file
+ */
+async function* piecesOf(file) {
+  const decoder = new TextDecoder();
+  let spaces = '';
+  for (let start = 0; start < file.size; start += PIECE_BYTES) {
+    const bytes = await file.slice(start, start + PIECE_BYTES).arrayBuffer();
+    const text = spaces + decoder.decode(bytes, { stream: start + PIECE_BYTES < file.size });
+
+    // White space waits for the next piece, since it may be the file's last, or half of a CRLF.
+    const end = Math.max(text.trimEnd().length, text.length - PIECE_BYTES);
+    spaces = text.slice(end);
+    yield text.slice(0, end).replaceAll('\r\n', '\n');
+  }
+
+  yield '\n';
 }
 
 /** @param {import('../../verify/types.js').Receipt} proven */

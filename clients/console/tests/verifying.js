@@ -111,8 +111,8 @@ longPromise('a service that lies about a balance, or leaves a posting out, is na
     await alarms(page, 'The service contradicts its own proof', lie === 'EUR/0' ? 'Asset EUR/0 EUR/2' : '7.55 EUR');
   }
 
-  for (const [omitted, named] of [[1, 'are missing'], [3, 'the wrong proof']]) {
-    front.lie = (path, body) => path.endsWith('/statement') ? body.split(/^(?=c2sp)/m).toSpliced(omitted % 3, omitted).join('') : body;
+  for (const [omitted, named] of [[1, 'are missing'], [3, 'not at the account\'s opening']]) {
+    front.lie = (path, body) => path.endsWith('/files') ? body.split(/^(?=c2sp)/m).toSpliced(omitted % 3, omitted).join('') : body;
     await read(page, '/ledgers/books/accounts/ada/statement');
     await alarms(page, named);
   }
@@ -314,6 +314,25 @@ promise('the file of a statement gives the same paper, whose foot names entry, b
   assert.equal(await page.locator('.paper').innerText(), printed);
   await page.emulateMedia({ media: 'print' });
   assert.equal(await page.locator('header, button, input').filter({ visible: true }).count(), 0);
+});
+
+promise('a closed month of several files is verified, and an alarm names a file that is left out', async ({ visit, frontOf }) => {
+  const [pay, front] = [await newLedger('monthly'), await frontOf(open)];
+  await pay('today', '5');
+  const transfers = [{ debit: 'cash', credit: 'ada', amount: '1' }];
+  const chats = Array.from({ length: 2001 }, (_, i) => ({ id: `chat-${i}`, transfers, effectiveAt: '2026-01-15' }));
+  await open.send('POST', '/ledgers/monthly/transactions', chats);
+  await open.send('PUT', '/ledgers/monthly/closed', { before: '2026-02' });
+  const [page, address] = [await visit(front), '/ledgers/monthly/accounts/ada/statement?period=2026-01'];
+  has(await read(page, address), '2,001 postings. No posting is missing', 'Balance 20.01 EUR');
+  const [saved] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download the file' }).click()]);
+  const mailed = (await readFile(await saved.path(), 'utf8')).replaceAll('\n', '\r\n');
+  has(await drop(page, 'january.txt', mailed), 'Genuine', 'Balance 20.01 EUR');
+
+  let files = 0;
+  front.lie = (path, body) => path.includes('/statement/files') && ++files === 2 ? '' : body;
+  await read(page, address);
+  await alarms(page, 'credits of 1000 are missing');
 });
 
 promise('over plain http the page says that it cannot verify, and names synod console', async ({ visit }) => {
