@@ -25,6 +25,7 @@ const QUERIES = {
   LedgerFilter: ['ListLedgers', name => name !== 'state'],
   ProofQuery: ['GetBalanceProof'],
   ReceiptQuery: ['GetReceipt'],
+  StatementFileQuery: ['GetStatementFile', name => !['cursor', 'from', 'to'].includes(name)],
   TransactionFilter: ['GetTransactions'],
   TransactionQuery: ['GetTransaction'],
 };

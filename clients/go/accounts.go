@@ -110,3 +110,19 @@ func (l *Ledger) ProveStatement(ctx context.Context, id string, from int64, quer
 	values.Set("from", strconv.FormatInt(from, 10))
 	return l.at("accounts", id, "statement").with(values).read(ctx)
 }
+
+// StatementFiles yields the files that prove all postings of the query's closed period, whatever their number.
+func (l *Ledger) StatementFiles(ctx context.Context, id string, query StatementFileQuery) iter.Seq2[[]byte, error] {
+	return l.at("accounts", id, "statement", "files").files(ctx, queryOf(query))
+}
+
+// RecordedStatementFiles yields the files that prove all postings between two stated balances, whatever their number.
+// from is 0 for the account's opening, and to is 0 for the current balance.
+func (l *Ledger) RecordedStatementFiles(ctx context.Context, id string, from, to int64, query ProofQuery) iter.Seq2[[]byte, error] {
+	values := queryOf(query)
+	values.Set("from", strconv.FormatInt(from, 10))
+	if to != 0 {
+		values.Set("to", strconv.FormatInt(to, 10))
+	}
+	return l.at("accounts", id, "statement", "files").files(ctx, values)
+}

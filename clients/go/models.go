@@ -1782,6 +1782,21 @@ type ReceiptQuery struct {
 	Witnessed bool `json:"witnessed,omitzero"`
 }
 
+// StatementFileQuery: The query parameters of the operation GetStatementFile.
+type StatementFileQuery struct {
+	// A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore.
+	Period string `json:"period,omitzero"`
+
+	// Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02.
+	EffectiveFrom When `json:"effectiveFrom,omitzero"`
+
+	// Only postings with an earlier effective date than this.
+	EffectiveBefore When `json:"effectiveBefore,omitzero"`
+
+	// true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most.
+	Witnessed bool `json:"witnessed,omitzero"`
+}
+
 // TransactionFilter: The query parameters of the operation GetTransactions.
 type TransactionFilter struct {
 	// Only the transaction with this id. Repeat it for several.

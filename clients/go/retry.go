@@ -65,6 +65,7 @@ type attempt struct {
 	body           []byte
 	retryAfter     string
 	silo, leader   string
+	link           string
 	isForeign      bool // A failure without one of Synod's problems. A proxy may send it after it has passed the request on.
 	failure        error
 	followsUnknown bool // An earlier attempt of the write may have happened.

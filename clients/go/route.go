@@ -8,7 +8,10 @@ import (
 	"iter"
 	"net/http"
 	"net/url"
+	"regexp"
 )
+
+var nextLink = regexp.MustCompile(`<(\?[^>]*)>; rel="next"`)
 
 // route is a path of the API. If it cannot be written, its requests fail with err.
 type route struct {
@@ -58,6 +61,20 @@ func (r route) send(ctx context.Context, method string, body any, isWrite bool) 
 func (r route) read(ctx context.Context) ([]byte, error) {
 	a, err := r.send(ctx, http.MethodGet, nil, false)
 	return a.body, err
+}
+
+// files yields a series of files, each of which names the next in the header Link.
+func (r route) files(ctx context.Context, query url.Values) iter.Seq2[[]byte, error] {
+	return func(yield func([]byte, error) bool) {
+		for file := r.with(query); ; {
+			a, err := file.send(ctx, http.MethodGet, nil, false)
+			next := nextLink.FindStringSubmatch(a.link)
+			if !yieldPage(yield, [][]byte{a.body}, err) || next == nil {
+				return
+			}
+			file.path = r.path + next[1]
+		}
+	}
 }
 
 func ask[T any](ctx context.Context, method string, r route, body any) (model T, a attempt, err error) {

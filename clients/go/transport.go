@@ -156,6 +156,7 @@ func (t *transport) exchange(ctx context.Context, server string, r request, limi
 	}
 	a := attempt{status: response.StatusCode, body: body, retryAfter: response.Header.Get("Retry-After")}
 	a.silo, a.leader = response.Header.Get("Synod-Silo"), response.Header.Get("Synod-Leader")
+	a.link = response.Header.Get("Link")
 	a.isForeign = a.status >= 300 && a.problem().Type == ""
 	if location := response.Header.Get("Location"); a.status/100 == 3 && location != "" {
 		a.failure = fmt.Errorf("the answer redirects to %s: use the service's final address", location)

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { verifyStatementFiles } from '../../verify/verify.js';
 import { inCheckout } from '../drivers.js';
 import { STRIDE } from '../effort.js';
 import { rewrite } from '../proxy.js';
@@ -53,6 +54,18 @@ export default [{
     await check(await witnessed('accounts.proveBalance', 'ada'));
     await check(await witnessed('accounts.proveClosedBalance', 'ada', '2026-01'));
     await check((await witnessed('accounts.proveStatement', 'ada', 0)).split(/^(?=c2sp\.org)/m).at(-1));
+  },
+}, {
+  name: 'the statement of a closed month comes in a series of files',
+  notDotNet: 'Its method takes dates, and the tests of the terminal use it.',
+  async run({ gives, send, ledger }) {
+    const chats = Array.from({ length: 1001 }, (_, i) => ({ ...payment(`chat-${i}`), effectiveAt: '2026-01-15' }));
+    await send('POST', '/transactions', chats);
+    await gives(['closeBooks', '2026-02-01']);
+    const files = await gives(['accounts.statementFiles', 'ada', { period: '2026-01' }]);
+    const expected = { ledger, account: 'ada', period: '2026-01', timeZone: 'UTC' };
+    const { postings } = await verifyStatementFiles(files, [await gives(['keys'])], expected);
+    assert.deepEqual([files.length, postings], [2, chats.length]);
   },
 }, {
   name: 'golden receipts, and parts that do not belong together',

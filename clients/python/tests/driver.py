@@ -69,9 +69,9 @@ async def settled(result: Any, count: int | None = None) -> Any:
     if isinstance(result, Awaitable):
         result = await result
     if isinstance(result, AsyncIterator):
-        return [await anext(result) for _ in range(count)] if count else [item async for item in result]
+        return [await anext(result) for _ in range(count)] if count else [await settled(item) async for item in result]
     if isinstance(result, Iterator):
-        return list(islice(result, count))
+        return [await settled(item) for item in islice(result, count)]
     return result.decode() if isinstance(result, bytes) else result
 
 

@@ -86,4 +86,14 @@ export class Accounts {
   async proveStatement(id: string, from?: bigint | number, query: api.ProofQuery = {}): Promise<string> {
     return this.route.at(id, 'statement').text({ ...plain('query', query), from });
   }
+
+  /**
+   * The files for `verifyStatementFiles`, whatever their number: of a closed `period`, or in recorded order between the stated balances
+   * `from` and `to`.
+   */
+  statementFiles(
+    id: string, query: api.StatementFileQuery & { from?: bigint | number; to?: bigint | number } = {},
+  ): AsyncGenerator<string, void> {
+    return this.route.at(id, 'statement', 'files').files(query);
+  }
 }

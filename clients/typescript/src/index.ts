@@ -1,5 +1,8 @@
-export { continues, Kind, ProofError, provesMetadata, verifyCheckpoint, verifyStatement } from '../../verify/verify.js';
+export {
+  continues, Kind, ProofError, provesMetadata, verifyCheckpoint, verifyStatement, verifyStatementFiles,
+} from '../../verify/verify.js';
 export type { Checkpoint, Cosignature, Entry, GrantChange as ProvenGrantChange, Part, Receipt, Statement } from '../../verify/types.js';
+export type { ExpectedStatement, Posting, StatementOptions, StatementSummary } from '../../verify/types.js';
 export type { Accounts } from './accounts.js';
 export * from './errors.js';
 export type { Grants } from './grants.js';

@@ -1443,6 +1443,18 @@ export interface ReceiptQuery {
   witnessed?: boolean;
 }
 
+/** The query parameters of the operation GetStatementFile. */
+export interface StatementFileQuery {
+  /** A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore. */
+  period?: string;
+  /** Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02. */
+  effectiveFrom?: When;
+  /** Only postings with an earlier effective date than this. */
+  effectiveBefore?: When;
+  /** true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most. */
+  witnessed?: boolean;
+}
+
 /** The query parameters of the operation GetTransactions. */
 export interface TransactionFilter {
   /** Only the transaction with this id. Repeat it for several. */

@@ -34,6 +34,17 @@ export class Route {
     return (await this.with(query).send('GET', undefined, false)).text;
   }
 
+  /** A series of texts, each of which names the next in the header `Link`. */
+  async *files(query: object): AsyncGenerator<string, void> {
+    let route: Route | undefined = this.with(query);
+    while (route) {
+      const { text, link }: Answer = await route.send('GET', undefined, false);
+      yield text;
+      const next = /<(\?[^>]*)>; rel="next"/.exec(link ?? '')?.[1];
+      route = next === undefined ? undefined : new Route(this.transport, this.path + next, this.signal);
+    }
+  }
+
   async get<Name extends keyof Answers>(name: Name, query?: object): Promise<Answers[Name]> {
     return decode(name, await this.text(query));
   }

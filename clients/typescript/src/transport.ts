@@ -22,12 +22,12 @@ export interface Options {
 /** A call that `isAtMostOnce` is not sent again after an attempt that may have happened. */
 export interface Call { method: string; path: string; body?: string; isWrite?: boolean; isAtMostOnce?: boolean; signal?: AbortSignal }
 
-/** `followsUnknown` is true if an earlier attempt of the write may have happened. */
-export interface Answer { status: number; text: string; followsUnknown: boolean }
+/** `followsUnknown` is true if an earlier attempt of the write may have happened. `link` is the header of that name. */
+export interface Answer { status: number; text: string; link?: string | null; followsUnknown: boolean }
 
 /** Status 0 stands for no answer, and then `text` says why. */
 interface Attempt extends Aliases {
-  status: number; text: string; retryAfter?: number; location?: string | null; isUnsent?: boolean; cause?: unknown;
+  status: number; text: string; retryAfter?: number; location?: string | null; link?: string | null; isUnsent?: boolean; cause?: unknown;
 }
 
 const IDENTIFY_MS = 4_000;
@@ -70,7 +70,7 @@ export class Transport {
       const attempt = await this.#attempt(server, call, Math.min(schedule.remaining, this.policy.attemptMs));
       this.#learn(server, ledger, attempt);
       if (attempt.status >= 200 && attempt.status < 300) {
-        return { status: attempt.status, text: attempt.text, followsUnknown: isUnknown };
+        return { status: attempt.status, text: attempt.text, link: attempt.link, followsUnknown: isUnknown };
       }
 
       isUnknown ||= call.isWrite === true && mayHaveHappened(attempt);
@@ -135,8 +135,8 @@ export class Transport {
       // A redirect may turn a POST into a GET, whose 200 would pass for the write's.
       const response = await (this.#fetch ?? fetch)(server + path, { method, headers, body, signal, redirect: 'manual' });
       const [retryAfter, location] = [delayOf(response.headers.get('Retry-After')), response.headers.get('Location')];
-      const [silo, leader] = [response.headers.get('Synod-Silo'), response.headers.get('Synod-Leader')];
-      return { status: response.status, text: await response.text(), retryAfter, location, silo, leader };
+      const [silo, leader, link] = ['Synod-Silo', 'Synod-Leader', 'Link'].map(name => response.headers.get(name));
+      return { status: response.status, text: await response.text(), retryAfter, location, silo, leader, link };
     } catch (cause) {
       const code = (cause as { cause?: { code?: string } }).cause?.code ?? '';
       return { status: 0, text: `${String(cause)} ${code}`.trim(), isUnsent: BEFORE_SENDING.test(code), cause };

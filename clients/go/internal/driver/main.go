@@ -38,7 +38,7 @@ func calls() object {
 		"accounts.getMany": b.AccountSet, "accounts.change": b.ChangeAccount, "accounts.entries": b.Entries, "accounts.history": b.History,
 		"accounts.statement": b.Statement, "accounts.eraseMetadata": b.EraseAccountMetadata, "accounts.receipt": b.AccountReceipt,
 		"accounts.proveBalance": b.ProveBalance, "accounts.proveClosedBalance": b.ProveClosedBalance,
-		"accounts.proveStatement": b.ProveStatement,
+		"accounts.proveStatement": b.ProveStatement, "accounts.statementFiles": b.StatementFiles,
 
 		"grants.list": b.Grants, "grants.change": b.ChangeGrant,
 
@@ -85,10 +85,15 @@ func run(function reflect.Value, args []json.RawMessage) (any, error) {
 		return take(results[0], -1)
 	}
 	err, _ := results[len(results)-1].Interface().(error)
-	if file, ok := results[0].Interface().([]byte); ok {
-		return string(file), err
+	return plain(results[0]), err
+}
+
+// plain gives a file as its text.
+func plain(value reflect.Value) any {
+	if file, ok := value.Interface().([]byte); ok {
+		return string(file)
 	}
-	return results[0].Interface(), err
+	return value.Interface()
 }
 
 func take(list reflect.Value, count int) (any, error) {
@@ -97,7 +102,7 @@ func take(list reflect.Value, count int) (any, error) {
 		if err, ok := failure.Interface().(error); ok {
 			return nil, err
 		}
-		if items = append(items, item.Interface()); len(items) == count {
+		if items = append(items, plain(item)); len(items) == count {
 			break
 		}
 	}

@@ -120,7 +120,8 @@ class AsyncTransport:
             return Attempt(failure=error, is_unsent=isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout))
         retry_after = delay_of(response.headers.get("Retry-After", ""))
         location, silo, leader = (response.headers.get(name, "") for name in ("Location", "Synod-Silo", "Synod-Leader"))
-        return Attempt(response.status_code, response.content, retry_after, location, silo, leader)
+        next_query = response.links.get("next", {}).get("url", "").partition("?")[2]
+        return Attempt(response.status_code, response.content, retry_after, location, silo, leader, next_query)
 
 
 @dataclass(frozen=True)
@@ -142,6 +143,16 @@ class AsyncRoute:
     async def read(self, query: Mapping[str, object] | None = None) -> bytes:
         attempt = await self.with_query(query or {}).send("GET", is_write=False)
         return attempt.body
+
+    async def files(self, query: Mapping[str, object]) -> AsyncIterator[bytes]:
+        """A series of files, each of which names the next in the header Link."""
+        route = self.with_query(query)
+        while True:
+            attempt = await route.send("GET", is_write=False)
+            yield attempt.body
+            if not attempt.next_query:
+                return
+            route = replace(self, path=f"{self.path}?{attempt.next_query}")
 
     async def get(self, model: type[T], query: Mapping[str, object] | None = None) -> T:
         return decode(model, await self.read(query))

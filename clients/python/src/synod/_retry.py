@@ -62,6 +62,8 @@ class Attempt:
     location: str = ""
     silo: str = ""
     leader: str = ""
+    next_query: str = ""
+    """The query of the next file, from the header Link; empty for none."""
     failure: Exception | None = None
     is_unsent: bool = False
     follows_unknown: bool = False

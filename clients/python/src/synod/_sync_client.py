@@ -201,6 +201,12 @@ class Accounts:
         """A file that proves the balance and all postings. `from_` is the index of the entry with which the last statement ended."""
         return self._route.at(id, "statement").read({**query, "from": from_})
 
+    def statement_files(
+        self, id: str, from_: int | None = None, to: int | None = None, **query: Unpack[api.StatementFileQuery]
+    ) -> Iterator[bytes]:
+        """The files that prove all postings of a closed `period`, or those between the stated balances `from_` and `to`."""
+        return self._route.at(id, "statement", "files").files({**query, "from": from_, "to": to})
+
 
 class Grants:
     """Credits that expire. A transfer with `expires_at` gives one."""

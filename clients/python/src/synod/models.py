@@ -99,6 +99,7 @@ __all__ = [
     "ReverseRequest",
     "Seen",
     "Side",
+    "StatementFileQuery",
     "StatementLine",
     "StatementPage",
     "Timeline",
@@ -1805,6 +1806,19 @@ class ReceiptQuery(TypedDict, total=False):
 
     of: Literal["latest", "creation", "metadata"] | None
     """The entry that gave the transaction its current status, the one that created it, or all versions of its metadata."""
+    witnessed: bool | None
+    """true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most."""
+
+
+class StatementFileQuery(TypedDict, total=False):
+    """The query parameters of the operation GetStatementFile."""
+
+    period: str | None
+    """A day, month, quarter or year of the ledger, such as 2026-Q4, in place of effectiveFrom and effectiveBefore."""
+    effective_from: When | None
+    """Only postings with this effective date or a later one: an RFC 3339 time, or a day, month, quarter or year such as 2026-02."""
+    effective_before: When | None
+    """Only postings with an earlier effective date than this."""
     witnessed: bool | None
     """true: every part has the cosignatures of a quorum of witnesses. It waits for them, 15 seconds at most."""
 
