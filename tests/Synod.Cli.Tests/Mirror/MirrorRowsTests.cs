@@ -15,6 +15,8 @@ public sealed class MirrorRowsTests : IDisposable
     private readonly Scratch _directory = new();
     private LedgerCalendar _calendar = LedgerCalendar.OfUtc;
 
+    private MirroredLedger Mirrored => new(Bank, _calendar);
+
     private string File => _directory["bank.db"];
 
     public void Dispose() => _directory.Dispose();
@@ -67,6 +69,34 @@ public sealed class MirrorRowsTests : IDisposable
                 """));
     }
 
+    [Theory]
+    [InlineData("bank")]
+    [InlineData("b*")]
+    public async Task The_end_of_a_reservation_scans_no_table(string scope)
+    {
+        const int Rows = 5_000;
+        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await using var database = await OpenAsync(connection, scope);
+        var first = BlockOf([.. Enumerable.Range(0, Rows).Select(number => Reserve($"r-{number}", 10))], null);
+        var (reservations, ending) = (new MirrorBatch(), new MirrorBatch());
+        var mirrored = reservations.Add(new MirroredShard(0, 0, 0, Hash256.Zero), first);
+        ending.Add(mirrored, BlockOf([new PendingVoided(Now, Id("r-7"))], null, first));
+        await database.WriteAsync(Mirrored, reservations, default);
+        var steps = 0;
+        SQLitePCL.raw.sqlite3_progress_handler(connection.Handle, 1, CountStep, null);
+
+        await database.WriteAsync(Mirrored, ending, default);
+
+        Assert.InRange(steps, 1, Rows);
+        Assert.Equal(["r-7"], await ReadAsync("select id from transactions join transfers using (shard, position) where posted = 0"));
+
+        int CountStep(object state)
+        {
+            steps++;
+            return 0;
+        }
+    }
+
     [Fact]
     public async Task A_reservation_may_end_in_the_block_that_made_it()
     {
@@ -95,6 +125,58 @@ public sealed class MirrorRowsTests : IDisposable
         {
             Additions = new Additions { Capture = new Capture(Id("r"), isLast, null) },
         };
+    }
+
+    // A reservation of version 2.0 drew when it was made. Now only its captures and its post draw.
+    [Theory]
+    [InlineData(true, "50|30")]
+    [InlineData(false, "80|0")]
+    public async Task Credit_counts_when_it_is_posted_whenever_its_reservation_drew(bool drawsWhenReserved, string remainingAndReserved)
+    {
+        var expiry = new Timestamp(Now.Microseconds + 1);
+        var asset = Asset.Parse("EUR/2");
+        Entry[] entries =
+        [
+            new AccountOpened(Now, Cash, asset, NormalSide.Credit, Overdraft.Unlimited, null),
+            new AccountOpened(Now, Ada, asset, NormalSide.Credit, Overdraft.None, null),
+            Post("plan", 100) with { Additions = Changes(GrantChangeKind.Given, 100) },
+            new TransactionReserved(Now, Id("job"), Spends(50), default, null, null)
+            {
+                Additions = drawsWhenReserved ? Changes(GrantChangeKind.Drawn, 50) : null,
+            },
+            new TransactionPosted(Now, Id("part"), Spends(20), default, null, null)
+            {
+                Additions = Changes(GrantChangeKind.Drawn, 20) with { Capture = new Capture(Id("job"), false, null) },
+            },
+        ];
+
+        await WriteAsync(entries);
+
+        Assert.Equal([remainingAndReserved], await ReadAsync("select remaining, reserved from grants"));
+        Assert.Equal(["cash|100|20|0|80"], await ReadAsync("select giver, given, used, lapsed, outstanding from credit_months"));
+
+        static TransferList Spends(UInt128 amount) => new([new Transfer(Ada, Cash, new Amount(amount))]);
+
+        Additions Changes(GrantChangeKind kind, UInt128 amount) =>
+            new() { GrantChanges = new([new GrantChange(0, kind, Id("plan"), expiry, Cash, new Amount(amount))]) };
+    }
+
+    [Fact]
+    public void A_scheduled_grant_is_given_once_when_it_is_posted()
+    {
+        var given = new GrantChange(0, GrantChangeKind.Given, Id("plan"), new Timestamp(Now.Microseconds + 1), Cash, new Amount(100));
+        var gives = new Additions { GrantChanges = new([given]) };
+        var header = BlockOf([Post("a", 1), Post("b", 1)], null).Header;
+        Entry[] entries =
+        [
+            Reserve("plan", 100) with { Additions = gives }, new PendingPosted(Now, Id("plan"), Moves(100)) { Additions = gives },
+        ];
+        var grants = new MirroredGrants();
+
+        // The entries' bytes do not matter to a mirror.
+        grants.Add(new Block(header, [default, default], entries, []));
+
+        Assert.Equal((1ul, Ada, false), grants.Changes.Select(row => (row.Position, row.Holder, row.IsPending)).Single());
     }
 
     [Theory]
@@ -128,7 +210,7 @@ public sealed class MirrorRowsTests : IDisposable
         batch.Erasures.Add(new MirroredErasure(0, new MetadataErased(new MetadataOwner(Ada), [0])));
 
         await using var database = await OpenAsync();
-        await database.WriteAsync(batch, default);
+        await database.WriteAsync(Mirrored, batch, default);
 
         Assert.Equal(["ada|"], await ReadAsync("select id, metadata from accounts"));
     }
@@ -196,11 +278,7 @@ public sealed class MirrorRowsTests : IDisposable
         await WriteAsync([Post("large", (UInt128)ulong.MaxValue)]);
         if (hasOlderView)
         {
-            await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
-            await connection.OpenAsync();
-            await using var command = connection.CreateCommand();
-            command.CommandText = $"drop view balances; create view balances as -- Totals.\n{MirrorSchema.Views[^1].Query}";
-            await command.ExecuteNonQueryAsync();
+            await ReadAsync(MirrorOfVersion2Tests.AsItWas);
             await WriteAsync();
         }
 
@@ -244,8 +322,8 @@ public sealed class MirrorRowsTests : IDisposable
         await using var database = await OpenAsync();
         var batch = new MirrorBatch();
         batch.Add(none, first);
-        await database.WriteAsync(batch, default);
-        await Assert.ThrowsAsync<CliException>(() => database.WriteAsync(batch, default));
+        await database.WriteAsync(Mirrored, batch, default);
+        await Assert.ThrowsAsync<CliException>(() => database.WriteAsync(Mirrored, batch, default));
         Assert.Equal(["a"], await ReadAsync("select id from transactions"));
     }
 
@@ -267,10 +345,14 @@ public sealed class MirrorRowsTests : IDisposable
             [.. (metadata ?? new Dictionary<int, Metadata>()).Select(pair => new Attachment(pair.Key, default, pair.Value))]);
     }
 
-    private async Task<SqliteMirror> OpenAsync()
+    private Task<SqliteMirror> OpenAsync() => OpenAsync(new SqliteConnection($"Data Source={File};Pooling=False"), "bank");
+
+    private async Task<SqliteMirror> OpenAsync(SqliteConnection connection, string scope)
     {
-        var database = new SqliteMirror(new SqliteConnection($"Data Source={File};Pooling=False"));
-        await database.OpenAsync(1, _calendar, default);
+        var database = new SqliteMirror(connection, MirrorScope.Parse(scope));
+        await database.OpenAsync(default);
+        await database.UpgradeAsync(default);
+        await database.BeginAsync(Mirrored, shards: 1, default);
         return database;
     }
 
@@ -286,7 +368,7 @@ public sealed class MirrorRowsTests : IDisposable
             before = BlockOf(entries, metadata, before);
             var batch = new MirrorBatch();
             mirrored = batch.Add(mirrored, before);
-            await database.WriteAsync(batch, default);
+            await database.WriteAsync(Mirrored, batch, default);
         }
     }
 
