@@ -15,8 +15,19 @@ internal sealed class LinkCodec(Serializer serializer)
 
     public IShardCall DecodeCall(ReadOnlyMemory<byte> body) => _calls.Deserialize(body)!;
 
-    public byte[] Encode(CallOutcome outcome) => _outcomes.SerializeToArray(
-        outcome.Answer is Submitted submitted && PackedResults.TryPack(submitted) is { } packed ? new CallOutcome(packed) : outcome);
+    /// <summary>Encodes a response. If it cannot be serialized, its caller gets that failure, as from a grain call.</summary>
+    public byte[] Encode(CallOutcome outcome)
+    {
+        try
+        {
+            var packed = outcome.Answer is Submitted submitted ? PackedResults.TryPack(submitted) : null;
+            return _outcomes.SerializeToArray(packed is null ? outcome : new CallOutcome(packed));
+        }
+        catch (Exception e) when (!MemoryShortage.HasCaused(e))
+        {
+            return _outcomes.SerializeToArray(new CallOutcome(null, e));
+        }
+    }
 
     public CallOutcome DecodeOutcome(ReadOnlyMemory<byte> body)
     {
