@@ -22,6 +22,7 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
     private readonly Disks _disks = new();
     private readonly ConcurrentQueue<IShardCall> _throughGrain = [];
     private readonly SiloLinks _network = new();
+    private readonly DrainStage _drain = new();
     private LedgerCluster _cluster = null!;
     private InProcessSiloHandle _leader = null!;
     private InProcessSiloHandle _other = null!;
@@ -32,6 +33,7 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
         {
             _network.AddTo(silo);
             silo.AddIncomingGrainCallFilter(NoteAsync);
+            silo.Services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>>(_drain);
         });
         await _cluster.OpenBankAsync();
         _leader = _cluster.LeaderOfBank()!;
@@ -97,10 +99,53 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
     public async Task A_leaving_silo_still_gets_the_results_of_payments_whose_frames_were_lost()
     {
         await PayAsync(_other, "first");
+        var lost = LoseFramesOf(_other);
+        var paying = PayAsync(_other, "second");
+        await lost;
+
+        await _other.ServiceProvider.GetRequiredService<ShardLinks>().CloseAsync(default);
+
+        Assert.False((await paying).IsRepeat);
+    }
+
+    [Fact]
+    public async Task A_leaving_silo_drains_its_shards_only_after_it_has_waited_for_its_frames()
+    {
+        var lost = LoseFramesOf(_other);
+        var links = _other.ServiceProvider.GetRequiredService<ShardLinks>();
+        var reading = ShardGrainCalls.OverLinkAsync(_other, Name, new OperationCall<ShardHead>(ReadHead.Instance));
+        await lost;
+        var wereClosed = false;
+        _drain.Begins = () => wereClosed = links.CloseAsync(default).IsCompleted;
+
+        await _cluster.StopAsync(_other);
+
+        Assert.True(wereClosed);
+        await Assert.ThrowsAsync<TimeoutException>(() => reading);
+    }
+
+    [Fact]
+    public void A_response_that_cannot_be_serialized_reaches_its_caller_as_that_failure()
+    {
+        var codec = _leader.ServiceProvider.GetRequiredService<LinkCodec>();
+
+        var outcome = codec.DecodeOutcome(codec.Encode(new CallOutcome(_drain)));
+
+        Assert.Contains(nameof(DrainStage), outcome.Failure?.Message, StringComparison.Ordinal);
+    }
+
+    private static ILedgerService Ledgers(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
+
+    private static async Task<CommandResult.Done> PayAsync(InProcessSiloHandle silo, string id) => Assert.IsType<CommandResult.Done>(
+        Assert.Single(await Ledgers(silo).SubmitAsync(LedgerCluster.Bank, [Pay(id, "world", "a", 1)], default)));
+
+    // Completes when the first message of the link is lost.
+    private Task LoseFramesOf(InProcessSiloHandle sender)
+    {
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _network.Lose((method, from, _) =>
         {
-            var isFrame = method is nameof(ILinkGrain.PostAsync) or nameof(ILinkGrain.DeliverAsync) && from.Equals(_other.SiloAddress);
+            var isFrame = method is nameof(ILinkGrain.PostAsync) or nameof(ILinkGrain.DeliverAsync) && from.Equals(sender.SiloAddress);
             if (isFrame)
             {
                 lost.TrySetResult();
@@ -108,18 +153,8 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
 
             return isFrame;
         });
-        var paying = PayAsync(_other, "second");
-        await lost.Task;
-
-        await _other.ServiceProvider.GetRequiredService<ShardLinks>().CloseAsync();
-
-        Assert.False((await paying).IsRepeat);
+        return lost.Task;
     }
-
-    private static ILedgerService Ledgers(InProcessSiloHandle silo) => silo.ServiceProvider.GetRequiredService<ILedgerService>();
-
-    private static async Task<CommandResult.Done> PayAsync(InProcessSiloHandle silo, string id) => Assert.IsType<CommandResult.Done>(
-        Assert.Single(await Ledgers(silo).SubmitAsync(LedgerCluster.Bank, [Pay(id, "world", "a", 1)], default)));
 
     private Task NoteAsync(IIncomingGrainCallContext call)
     {
@@ -129,6 +164,19 @@ public sealed class ShardLinksTests : IAsyncLifetime, IDisposable
         }
 
         return call.Invoke();
+    }
+
+    /// <summary>Shares the stage of a silo's stop in which its shards drain.</summary>
+    private sealed class DrainStage : ILifecycleParticipant<ISiloLifecycle>
+    {
+        public Action? Begins { get; set; }
+
+        public void Participate(ISiloLifecycle observer) =>
+            observer.Subscribe(nameof(DrainStage), ServiceLifecycleStage.Active, _ => Task.CompletedTask, _ =>
+            {
+                Begins?.Invoke();
+                return Task.CompletedTask;
+            });
     }
 
     private sealed record IsOnPool : ShardOperation<bool>

@@ -20,9 +20,10 @@ internal sealed class ShardLinks(
     private readonly bool _linksToItself = options.Value.LinksToItself;
     private volatile bool _isClosed;
 
-    // Responses arrive on a grain, and a silo has grains only while it is active. So the links close before the silo leaves.
+    // Responses arrive on a grain, and a silo has grains only while it is active. So the links close before the silo leaves. They also
+    // close before its shards drain, since nobody could use those during the wait.
     public void Participate(ISiloLifecycle observer) =>
-        observer.Subscribe(nameof(ShardLinks), ServiceLifecycleStage.Active, _ => Task.CompletedTask, _ => CloseAsync());
+        observer.Subscribe(nameof(ShardLinks), ServiceLifecycleStage.Last, _ => Task.CompletedTask, CloseAsync);
 
     /// <summary>
     /// Runs a small call. The task or its result is null if the call had no effect, and must go to the shard's grain. Call it only on the
@@ -50,10 +51,12 @@ internal sealed class ShardLinks(
     public ShardLink LinkTo(SiloAddress silo) => _links.TryGetValue(silo, out var link) ? link : AddLink(silo);
 
     /// <summary>Sends no further call as a frame, and waits briefly for the responses to the earlier ones.</summary>
-    public Task CloseAsync()
+    /// <param name="cancellationToken">Is cancelled if the silo is killed, which waits for nothing.</param>
+    public Task CloseAsync(CancellationToken cancellationToken)
     {
         _isClosed = true;
-        return Task.WhenAll(_links.Values.Select(link => link.CloseAsync(Patience)));
+        var patience = cancellationToken.IsCancellationRequested ? TimeSpan.Zero : Patience;
+        return Task.WhenAll(_links.Values.Select(link => link.CloseAsync(patience)));
     }
 
     private ShardLink AddLink(SiloAddress silo)
