@@ -3,9 +3,12 @@ using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization;
+using Orleans.Storage;
 using Synod.Client;
 using Synod.Gateway;
 using Synod.Grains;
+using Synod.Grains.Tests;
 using Synod.Ledger;
 
 namespace Synod.Orleans.Tests;
@@ -83,6 +86,33 @@ public sealed class SiloFastPathTests : IDisposable
         await callers.StartNew(() => client.SubmitAsync(Bank.Name, Bank.Pay("t-1"))).Unwrap();
 
         Assert.Equal([("submit-transactions", TaskScheduler.Default)], spans);
+    }
+
+    [Fact]
+    public async Task A_payments_response_and_its_lists_can_be_results_and_state_of_grains()
+    {
+        await using var silo = await StartAsync(_ => { });
+        await Bank.OpenAsync(silo.Grains);
+
+        var paid = (await ClientOf(silo).SubmitAsync(Bank.Name, Bank.Pay("t-1"))).Value;
+
+        Assert.All(CopiesOf(silo, paid), copy => Assert.Equal(JsonOf(paid), JsonOf(copy!)));
+        Assert.All(CopiesOf(silo, paid.Transfers), copy => Assert.Equal(paid.Transfers.ToArray(), copy!.ToArray()));
+        Assert.All(CopiesOf(silo, paid.Assets!), copy => Assert.Equal(paid.Assets!.ToArray(), copy!.ToArray()));
+        Assert.All(CopiesOf(silo, paid.Balances!), copy => Assert.Equal(paid.Balances!.ToArray(), copy!.ToArray()));
+    }
+
+    // A value as it arrives on the same silo, on another one, and in a later activation.
+    private static T?[] CopiesOf<T>(TheirSilo silo, T value)
+    {
+        var wire = silo.Services.GetRequiredService<Serializer>();
+        var state = silo.Services.GetRequiredService<IGrainStorageSerializer>();
+        return
+        [
+            silo.Services.GetRequiredService<DeepCopier>().GetCopier<T>().Copy(value),
+            wire.Deserialize<T>(wire.SerializeToArray(value)),
+            Box<T>.Load(state, Box<T>.Save(state, value), initial: default),
+        ];
     }
 
     private static string JsonOf(TransactionDetails payment) => JsonSerializer.Serialize(payment, SynodJson.Default.TransactionDetails);
