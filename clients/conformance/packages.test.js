@@ -45,7 +45,7 @@ const PROLONGED_JOB = `import { Synod } from 'synod-client';
   await books.transactions.reserve({ id: 'job/long', transfers, timeout: 600 });
   await books.transactions.reserve({ id: 'longer', replaces: 'job/long', transfers, timeout: 86400 });
   const overtaken = open({ async fetch(url, request) {
-    if (String(request.body).includes('bill/long')) {
+    if (String(url).endsWith('/settle')) {
       await books.transactions.post('longer', { id: 'early', amounts: [200n] });
     }
     return fetch(url, request);

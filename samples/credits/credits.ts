@@ -4,8 +4,8 @@ import { type Ledger, Refused, type Transaction } from 'synod-client';
 
 const asset = 'CREDIT/0';
 
-// The refusals of a reservation that has changed since it was read.
-const CHANGED = ['remaining-changed', 'already-replaced', 'already-posted', 'already-voided', 'already-expired'];
+// The refusals of a retry whose reservation holds no money any more.
+const RELEASED = ['already-replaced', 'already-voided', 'already-expired'];
 
 export const WALLETS = 'wallets:';
 
@@ -43,29 +43,10 @@ export async function giveTrial(books: Ledger, customer: string, amount: bigint,
   await books.transactions.submit({ id: `trial/${customer}`, transfers });
 }
 
-/** Gives a month's allowance, which first settles a debt. A grant pays no debt, so that part gets no expiry. */
+/** Gives a month's allowance, which first settles a debt. */
 export async function giveAllowance(books: Ledger, customer: string, month: string, amount: bigint, expiresAt: Date): Promise<void> {
-  const account = WALLETS + customer;
-  const { balance, available, permanent } = await books.accounts.get(account).catch(emptyIfNew);
-  const debt = -(permanent ?? available);
-  const settled = least(debt > 0n ? debt : 0n, amount);
-  const transfers = [
-    { debit: 'plans', credit: account, amount: settled },
-    { debit: 'plans', credit: account, amount: amount - settled, expiresAt },
-  ].filter(transfer => transfer.amount > 0n);
-  try {
-    await books.transactions.submit({ id: `plan/${customer}/${month}`, transfers, bounds: [{ account, atMost: balance + amount }] });
-  } catch (error) {
-    // A top-up came after the read, and may have paid the debt.
-    if (error instanceof Refused && error.code === 'out-of-bounds') {
-      return giveAllowance(books, customer, month, amount, expiresAt);
-    }
-
-    // A conflict means that an earlier run gave this month's allowance, after it had read another balance.
-    if (!(error instanceof Refused && error.code === 'transaction-conflict')) {
-      throw error;
-    }
-  }
+  const transfers = [{ debit: 'plans', credit: WALLETS + customer, amount, expiresAt }];
+  await books.transactions.submit({ id: `plan/${customer}/${month}`, transfers, settlesDebt: true });
 }
 
 /** Ends a month's allowance permanently. Running jobs keep what they have reserved. */
@@ -88,11 +69,12 @@ export async function walletOf(books: Ledger, customer: string): Promise<{ avail
  * concurrent runs of one job both work, but only one price is charged.
  */
 export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint>): Promise<'done' | 'too few credits' | 'ended earlier'> {
+  const id = `job/${job.id}`;
   try {
-    const id = `job/${job.id}`;
-    const first = await books.transactions.reserve({ id, transfers: use(job, job.estimate), timeout: job.seconds })
-      .catch(error => error instanceof Refused && CHANGED.includes(error.code) ? books.transactions.get(id) : Promise.reject(error));
-    if ((await newestStep(books, first)).step.status !== 'pending') {
+    const transfers = [{ debit: WALLETS + job.customer, credit: 'used', amount: job.estimate }];
+    const first = await books.transactions.reserve({ id, transfers, timeout: job.seconds })
+      .catch(error => error instanceof Refused && RELEASED.includes(error.code) ? books.transactions.get(id) : Promise.reject(error));
+    if (!await isOpen(books, first)) {
       return 'ended earlier';
     }
   } catch (error) {
@@ -108,70 +90,33 @@ export async function runJob(books: Ledger, job: Job, work: () => Promise<bigint
     price = await work();
     return 'done';
   } finally {
-    await charge(books, job, price);
+    await charge(books, id, price);
   }
 }
 
-async function charge(books: Ledger, job: Job, price: bigint): Promise<void> {
-  const { step, captured } = await newestStep(books, await books.transactions.get(`job/${job.id}`));
-  const due = price - captured;
+// The work is done, so the price is charged even if that leaves a debt. A top-up or the next allowance settles it.
+async function charge(books: Ledger, id: string, price: bigint): Promise<void> {
   try {
-    if (step.status === 'pending' && due <= 0n) {
-      await books.transactions.void(step.id);
-    } else if (step.status === 'pending') {
-      await books.transactions.submit({ ...bill(job, due, sum(step.remaining)), replaces: step.id, ifRemaining: step.remaining });
-    } else if (step.status === 'expired' && due > 0n) {
-      // The job has outlasted its reservation, which now covers nothing.
-      await books.transactions.submit(bill(job, due, 0n));
-    }
+    await books.transactions.settle(id, { price, workIsDone: true });
   } catch (error) {
-    if (error instanceof Refused && CHANGED.includes(error.code)) {
-      return charge(books, job, price);
+    // Staff have captured more than the price already.
+    if (error instanceof Refused && error.code === 'amount-exceeds-pending') {
+      return charge(books, id, 0n);
     }
 
-    // A conflict means that another run has charged its price.
-    if (!(error instanceof Refused && error.code === 'transaction-conflict')) {
+    // Another run has charged its price, or staff have cancelled the job.
+    if (!(error instanceof Refused && ['transaction-conflict', 'already-voided'].includes(error.code))) {
       throw error;
     }
   }
 }
 
-// The work is done, so more than the reserved amount is charged even if that leaves a debt. A top-up or the next allowance settles it.
-function bill(job: Job, due: bigint, reserved: bigint) {
-  return { id: `bill/${job.id}`, transfers: use(job, due), pastOverdraft: due > reserved, pastFreeze: due > reserved };
-}
-
-/** Follows the replacements of a reservation to the newest, and sums their captures. Staff may have prolonged it, or charged a part. */
-async function newestStep(books: Ledger, step: Transaction, captured = 0n): Promise<{ step: Transaction; captured: bigint }> {
-  if (step.status === 'pending') {
-    return { step, captured: captured + sum(step.transfers.map(one => one.amount)) - sum(step.remaining) };
-  }
-
-  for await (const capture of books.transactions.list({ partOf: step.id })) {
-    captured += sum(capture.transfers.map(one => one.amount));
-  }
-
+/** Staff may have prolonged a reservation, by replacing it. */
+async function isOpen(books: Ledger, step: Transaction): Promise<boolean> {
   const successor = step.resolution?.replacedBy;
-  return successor ? newestStep(books, await books.transactions.get(successor), captured) : { step, captured };
-}
-
-// The chart opens a wallet only at its first credit.
-function emptyIfNew(error: unknown): { balance: bigint; available: bigint; permanent: null } {
-  if (error instanceof Refused && error.code === 'account-not-found') {
-    return { balance: 0n, available: 0n, permanent: null };
-  }
-
-  throw error;
-}
-
-function least(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
+  return successor ? isOpen(books, await books.transactions.get(successor)) : step.status === 'pending';
 }
 
 function sum(amounts?: readonly bigint[] | null): bigint {
   return (amounts ?? []).reduce((total, amount) => total + amount, 0n);
-}
-
-function use({ customer }: Job, amount: bigint) {
-  return [{ debit: WALLETS + customer, credit: 'used', amount }];
 }

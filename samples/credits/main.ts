@@ -51,7 +51,7 @@ try {
   await cancel(books, customer, 'month-1');
   await showWallet('plan: cancelled');
 
-  const transaction = `bill/${customer}/train`;
+  const transaction = `job/${customer}/train`;
   const { subject } = await verifyReceipt(await books.transactions.receipt(transaction), keys, { ledger: 'credits', transaction });
   const { transfers, grantChanges } = subject.entry;
   console.log(`proven: train cost ${transfers?.[0].amount}, of which the trial paid ${grantChanges?.[0].amount}`);

@@ -24,8 +24,8 @@ public class LayerTests
         [
             "Ports/Time", "Ports/.", "Ports/Results", "Ports/Health", "Votes/Acceptors", "Votes/Values", "Votes/Nodes", "Access",
             "Shards/Chain", "Shards/Failover", "Shards", "Consortium", "Repair/Backup", "Repair/.", "Ledgers/CrossShard", "Ledgers/Memory",
-            "Ledgers/.", "Ledgers/Queries", "Ledgers/Webhooks", "Hosts/Reconfiguration", "Hosts/Sleep", "Hosts/Service", "Hosts/Silos",
-            "Replicas",
+            "Ledgers/.", "Ledgers/Queries", "Ledgers/Billing", "Ledgers/Webhooks", "Hosts/Reconfiguration", "Hosts/Sleep", "Hosts/Service",
+            "Hosts/Silos", "Replicas",
         ],
         ["Synod.Hosting"] = ["Files", "Keys", "Process", ".", "Memory"],
         ["Synod.Storage"] =

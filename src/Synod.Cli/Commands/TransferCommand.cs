@@ -23,13 +23,17 @@ internal static class TransferCommand
         var pastFreeze = TransactionCommands.PastFreezeOption();
         var pastLimits = TransactionCommands.PastLimitsOption();
         var replaces = ReplacesOption();
+        var settlesDebt = new Option<bool>("--settles-debt")
+        {
+            Description = "With --expires-at: first settle the credited account's debt with permanent money, and grant only the rest.",
+        };
         var ifRemaining = IfRemainingOption();
         var terms = new TransferTerms();
         var preview = BatchCommand.PreviewOption();
         var command = new Command("transfer", "Transfer an amount between two accounts, at once or as a pending transaction.")
         {
             options.Ledger, debit, credit, id, pending, replaces, ifRemaining, effective, pastOverdraft, pastFreeze, pastLimits,
-            reference, metadata,
+            settlesDebt, reference, metadata,
         };
         foreach (var option in amount.Options.Concat(terms.Options).Append(preview).Append(options.MinorUnits))
         {
@@ -61,6 +65,7 @@ internal static class TransferCommand
                 PastOverdraft = session.Get(pastOverdraft),
                 PastFreeze = session.Get(pastFreeze),
                 PastLimits = session.Get(pastLimits),
+                SettlesDebt = session.Get(settlesDebt),
                 Replaces = session.Get(replaces),
                 IfRemaining = await ReadRemainingAsync(session, assets, session.Get(replaces), ifRemaining),
                 Formulas = formulas,

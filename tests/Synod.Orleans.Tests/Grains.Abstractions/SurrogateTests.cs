@@ -154,6 +154,13 @@ public class SurrogateTests
         new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
         new TransferExpiry(3, Noon), new Grant(Posted.Id, Noon, Account.Id, new Amount(4), new Amount(5)),
         new Grant(Id, Noon, Account.Id, new Amount(4), new Amount(5)) { OriginalExpiresAt = new(5) }, ChangeGrant.End(Id),
+        new SettlePending(Id, new Amount(1)) { Amounts = [new Amount(2)], WorkIsDone = true, EffectiveAt = Noon },
+        new CorrectTransaction(Id, [new Transfer(Account.Id, Account.Id, new Amount(3))])
+        {
+            Revision = 4, Metadata = Metadata.Of(("k", "v")), EffectiveAt = Noon,
+            PastOverdraft = true, PastFreeze = true, PastLimits = true,
+        },
+        new PostPending(Id, null) { IfRemaining = new([new Amount(5)]) }, new VoidPending(Id) { IfRemaining = new([new Amount(6)]) },
         new GrantChange(3, GrantChangeKind.Lapsed, Id, Noon, Account.Id, new(4)), new ChangeGrant(Id, Noon) { Account = Account.Id },
         new GrantExpiryChanged(Noon, Id, Noon, new([new(Account.Id, new(5), Account.Id)])), new GrantPlace(Noon, Account.Id, Id, 7),
         new GrantKept(Noon, Id, new(Account.Id, new(5), Account.Id), new(4)),

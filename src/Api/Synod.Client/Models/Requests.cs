@@ -47,7 +47,8 @@ internal sealed record TransactionRequest(
     TransactionId? Replaces,
     IReadOnlyList<Amount>? IfRemaining,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastFreeze,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastLimits)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool PastLimits,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool SettlesDebt)
 {
     public static TransactionRequest From(SubmitTransaction command)
     {
@@ -72,7 +73,8 @@ internal sealed record TransactionRequest(
             command.Replaces,
             command.IfRemaining,
             command.PastFreeze,
-            command.PastLimits);
+            command.PastLimits,
+            command.SettlesDebt);
     }
 
     private static TransferRequest[] TransfersOf(SubmitTransaction command)

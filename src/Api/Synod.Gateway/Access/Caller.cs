@@ -149,7 +149,7 @@ internal sealed class Caller(string name, ValueList<Permission> may, CallerKind 
         {
             // These options void a reservation, or override an account's terms. No permission for some accounts allows that.
             if (transactions is not TransactionBatch { ArePostings: true }
-                && transactions.Any(t => t.Replaces is not null || t.PastFreeze || t.PastLimits))
+                && transactions.Any(t => t.Replaces is not null || t.PastFreeze || t.PastLimits || t.SettlesDebt))
             {
                 Require(Right.Write, ledger);
             }

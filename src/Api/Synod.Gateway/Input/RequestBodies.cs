@@ -51,6 +51,9 @@ internal sealed record TransactionRequestBody
 
     [Description(ObjectInput.PastLimitsDescription)]
     public bool? PastLimits { get; init; }
+
+    [Description("True if each grant first settles its holder's debt. That part becomes a transfer of permanent money. It needs write.")]
+    public bool? SettlesDebt { get; init; }
 }
 
 [Description("An amount to move from one account to another of the same asset.")]

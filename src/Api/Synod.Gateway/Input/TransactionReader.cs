@@ -28,13 +28,14 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
     private const int PastFreeze = 10;
     private const int IfRemaining = 11;
     private const int PastLimits = 12;
+    private const int SettlesDebt = 13;
     private const int Debit = 0;
     private const int Credit = 1;
     private const int Amount = 2;
     private const int ExpiresAt = 3;
     private static readonly FieldNames Names = new(
         "id", "transfers", "pending", "metadata", "reference", "effectiveAt", "pastOverdraft", "total", "bounds", "replaces", "pastFreeze",
-        "ifRemaining", "pastLimits");
+        "ifRemaining", "pastLimits", "settlesDebt");
 
     private static readonly FieldNames TransferNames = new("debit", "credit", "amount", "expiresAt");
     private static readonly FieldNames FormulaNames = new("share", "of", "atMost");
@@ -183,6 +184,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
                 read with { Replaces = fields.Read<TransactionId>(ref json, field, TransactionId.TryParse, FieldRules.TransactionId) },
             PastFreeze => read with { PastFreeze = fields.Flag(ref json, field) },
             PastLimits => read with { PastLimits = fields.Flag(ref json, field) },
+            SettlesDebt => read with { SettlesDebt = fields.Flag(ref json, field) },
             IfRemaining => read with
             {
                 IfRemaining = new(fields.Items(ref json, field, Transfer.MaxPerTransaction, FieldRules.Amounts, ObjectInput.ReadAmount)),
@@ -256,6 +258,7 @@ internal sealed class TransactionReader(TransactionId? key, LedgerDates dates) :
 
     private static int FieldAtFault(SubmitTransaction malformed, bool hasTotal) =>
         CommandSyntax.Problem(malformed with { IfRemaining = null }) is null ? IfRemaining
+        : CommandSyntax.Problem(malformed with { SettlesDebt = false }) is null ? SettlesDebt
         : CommandSyntax.Problem(malformed with { IfRemaining = null, Replaces = null }) is null ? Replaces
         : CommandSyntax.Problem(malformed with { Bounds = null }) is null ? Bounds
         : hasTotal ? Total : Transfers;

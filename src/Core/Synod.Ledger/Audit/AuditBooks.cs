@@ -59,7 +59,7 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
                 ? null
                 : $"It states another balance of the account '{stated.Id}' than the entries before it add up to.",
             _ => null,
-        } ?? BoundsProblem(entry) ?? PermanentMoneyProblem(entry);
+        } ?? BoundsProblem(entry) ?? PassingProblem(entry) ?? PermanentMoneyProblem(entry);
     }
 
     /// <summary>Compares an account of the executed state with these books. Returns the difference, or null.</summary>
@@ -244,14 +244,16 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
         var mayFall = entry.IsLapse || _isCovered;
         foreach (var (debit, credit, _) in transfers)
         {
-            if ((_accounts.GetValueOrDefault(debit)?.Problem(isPastOverdraft || PaysWithGrants(debit), mayFall)
-                ?? _accounts.GetValueOrDefault(credit)?.Problem(isPastOverdraft || PaysWithGrants(credit), mayFall)) is { } fault)
+            if ((_accounts.GetValueOrDefault(debit)?.Problem(MayOverdraw(debit), mayFall)
+                ?? _accounts.GetValueOrDefault(credit)?.Problem(MayOverdraw(credit), mayFall)) is { } fault)
             {
                 return fault;
             }
         }
 
         return null;
+
+        bool MayOverdraw(AccountId id) => isPastOverdraft || PaysWithGrants(id) || PassesThrough(entry, id);
     }
 
     private bool IsHere(AccountId id) => _layout.Shards == 1 || _layout.ShardOf(id) == _number;

@@ -31,6 +31,10 @@ public sealed record StoreFeature(int Format, string Name)
     internal static StoreFeature Estimates { get; } =
         new(StoreFormats.WithEstimates, "a pending transaction of an account with grants") { HasFallback = true };
 
+    /// <summary>A transaction that passes through a limited account which lacks the funds for it.</summary>
+    internal static StoreFeature PassingAccount { get; } =
+        new(StoreFormats.WithPassingAccounts, "a reservation that passes through an account without funds");
+
     /// <summary>
     /// The refusal of a command that older programs cannot even read, in a draft whose <see cref="BlockDraft.MaxFormat"/> is too low. It
     /// never reaches a client: the leader answers with the reason for that limit.

@@ -30,6 +30,9 @@ public static class StoreFormats
     /// <summary>The first format whose reservations draw from grants when they are posted.</summary>
     internal const int WithEstimates = 13;
 
+    /// <summary>The first format whose programs let a reservation pass through a limited account that has no funds.</summary>
+    internal const int WithPassingAccounts = 13;
+
     /// <summary>
     /// The format whose rules a consortium ledger keeps. Its members upgrade independently, and must all compute the same block.
     /// </summary>

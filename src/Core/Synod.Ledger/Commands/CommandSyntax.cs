@@ -71,7 +71,20 @@ public static class CommandSyntax
         ?? ProblemOf(submit.Id) ?? ProblemOf(submit.Metadata)
         ?? (submit.Replaces == submit.Id ? ReplacesItself : null)
         ?? (submit.Replaces is { } replaced ? ProblemOf(replaced) : null)
-        ?? ProblemOfCondition(submit);
+        ?? ProblemOfCondition(submit)
+        ?? (submit.SettlesDebt ? ProblemOfDebt(submit) : null);
+
+    private static string? ProblemOfDebt(SubmitTransaction submit)
+    {
+        if (submit is not { Expiries: { } grants, Pending: null, Formulas: null })
+        {
+            return "settlesDebt needs a transfer with an expiry, in a transaction that is posted at once and has no formulas.";
+        }
+
+        return submit.Transfers.Count + grants.Count > Transfer.MaxPerTransaction
+            ? $"With settlesDebt, each grant counts as two of at most {Transfer.MaxPerTransaction} transfers."
+            : null;
+    }
 
     private static string? ProblemOfCondition(SubmitTransaction submit) => submit switch
     {

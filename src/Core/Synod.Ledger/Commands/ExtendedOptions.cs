@@ -21,7 +21,8 @@ public static class ExtendedOptions
 
     internal static bool AreIn(Command command) => command switch
     {
-        SubmitTransaction submit => AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze || submit.PastLimits,
+        SubmitTransaction submit =>
+            AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze || submit.PastLimits || submit.SettlesDebt,
         ReverseTransaction reverse => reverse.PastFreeze || reverse.PastLimits,
         ChangeAccount change => change.DebitLimits is not null || change.RemoveLimits is not null || change.ThisPeriod is not null,
         _ => command is PostPending { Total: not null } or CapturePending { Total: not null },
@@ -29,7 +30,7 @@ public static class ExtendedOptions
 
     internal static bool AreIn(TransactionOptions? options) => options
         is { Total: not null } or { Bounds: not null } or { Pending.PostAt: not null } or { Expiries: not null }
-        or { Replaces: not null } or { PastFreeze: true } or { PastLimits: true };
+        or { Replaces: not null } or { PastFreeze: true } or { PastLimits: true } or { SettlesDebt: true };
 
     /// <summary>True if a transaction has one of those options that its own entry records.</summary>
     internal static bool AreInEntryOf(SubmitTransaction submit) =>

@@ -57,7 +57,7 @@ public sealed record SubmitTransaction(
 
     /// <summary>
     /// The expiries that make some of its transfers grants, in the order of their transfers; null for none. Such a transfer has a given
-    /// amount, and is posted at once.
+    /// amount. It is posted at once, or at <see cref="PendingTerms.PostAt"/>.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TransferExpiry>? Expiries
@@ -93,6 +93,13 @@ public sealed record SubmitTransaction(
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool PastLimits { get; init; }
+
+    /// <summary>
+    /// True if each of its grants first settles its holder's debt. That part is a transfer of its own, of permanent money. The entry has
+    /// the parts as its transfers.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SettlesDebt { get; init; }
 
     /// <summary>The additions of its entry, without its draws; null for none.</summary>
     internal Additions? Additions => ExtendedOptions.AreInEntryOf(this)
@@ -136,6 +143,7 @@ public sealed record SubmitTransaction(
             IfRemaining = options?.IfRemaining,
             PastFreeze = options?.PastFreeze ?? false,
             PastLimits = options?.PastLimits ?? false,
+            SettlesDebt = options?.SettlesDebt ?? false,
         };
 
     private GrantChange GiftOf(TransferExpiry expiry) => new(
@@ -173,6 +181,9 @@ public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata
 
     /// <inheritdoc cref="SubmitTransaction.PastLimits"/>
     public bool PastLimits { get; init; }
+
+    /// <inheritdoc cref="SubmitTransaction.SettlesDebt"/>
+    public bool SettlesDebt { get; init; }
 
     /// <summary>The options; null if all of them are absent.</summary>
     public static TransactionOptions? Of(

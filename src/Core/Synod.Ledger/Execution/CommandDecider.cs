@@ -43,7 +43,7 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         if (overlay.Find(submit.Id, history) is { } known)
         {
             // An answer of "done" would hide that the reservation still holds its amounts.
-            var difference = SameContent.Difference(submit, known);
+            var difference = SameContent.Difference(submit.SettlesDebt ? DebtSplit.AsIn(submit, known.Creation) : submit, known);
             return difference is null && submit.Replaces is { } open && overlay.Pendings.TryGetOpen(open, out _)
                 ? Decision.Refused(Refusals.DidNotReplace(submit.Id, open))
                 : Repeat(known, difference);
@@ -61,7 +61,8 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return NotOpen(replaced);
         }
 
-        if (overlay.Find(replaced, history)?.Creation.Original is not null)
+        var creation = overlay.Find(replaced, history)?.Creation;
+        if (creation?.Original is not null)
         {
             return Decision.Refused(Refusals.ReplacedRefund(replaced));
         }
@@ -86,9 +87,10 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         var release = VoidOf(reservation) with { ReplacedBy = submit.Id };
         try
         {
-            return overlay.BeginTrial(release) is { } refusal
-                ? Decision.Refused(refusal)
-                : DecideNew(submit, agreement, estimates) with { Release = release };
+            var decision = overlay.BeginTrial(release) is { } refusal ? Decision.Refused(refusal) : DecideNew(submit, agreement, estimates);
+            return decision.Entry is TransactionEntry successor && overlay.PassingRules.RefusalOfSuccessor(creation, successor) is { } why
+                ? Decision.Refused(why)
+                : decision with { Release = release };
         }
         finally
         {
@@ -103,6 +105,19 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
 
     private Decision DecideNew(SubmitTransaction submit, Agreement? agreement, ValueList<Amount>? estimates)
     {
+        if (submit.SettlesDebt)
+        {
+            var split = DebtSplit.ByDebts(submit, overlay.FundsRules.DebtOf);
+
+            // Both accounts of a grant are on this shard, so no leg changes. Only the agreement's assets do.
+            if (agreement?.Assets.Count == submit.Transfers.Count)
+            {
+                agreement = agreement with { Assets = DebtSplit.AssetsOf(split, submit.Transfers, agreement.Assets) };
+            }
+
+            submit = split;
+        }
+
         var transfers = submit.Transfers as TransferList ?? new TransferList(submit.Transfers);
         if (submit.ReadsBalances && Compute(submit, agreement, estimates, ref transfers) is { } refusal)
         {
@@ -146,6 +161,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
 
         var posted = WithAmounts(reservation.Transfers, post.Amounts, post.Total);
+        if (RefusalOfPassing(reservation, posted, released: reservation.Transfers) is { } uneven)
+        {
+            return Decision.Refused(uneven);
+        }
+
         return Decision.Try(new PendingPosted(Time, post.Id, posted)
         {
             Additions = Additions.Of(post.EffectiveAt, Capture.OfEnd(reservation, posted)),
@@ -176,12 +196,24 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
         }
 
         var part = WithAmounts(reservation.Transfers, capture.Amounts, capture.Total);
+        if (RefusalOfPassing(reservation, part, released: part) is { } uneven)
+        {
+            return Decision.Refused(uneven);
+        }
+
         return Decision.Try(new TransactionPosted(Time, capture.Id, part, default, null, null)
         {
             Additions = Additions.Of(
                 capture.EffectiveAt, new Capture(capture.Reservation, part.Equals(reservation.Transfers), reservation.LastCapture)),
         });
     }
+
+    // A single transfer passes through no account. Amounts beyond the reserved ones are refused for that, when the entry is staged.
+    private Refusal? RefusalOfPassing(Reservation reservation, TransferList posted, TransferList released) =>
+        posted.Count > 1 && reservation.Transfers.Problem(posted) is null
+            ? overlay.PassingRules.RefusalOfPosting(
+                overlay.Find(reservation.Id, history)?.Creation, reservation.Transfers, posted, released)
+            : null;
 
     private Refusal? RefusalOfPart(Reservation reservation, IReadOnlyList<Amount>? amounts, Amount? total)
     {

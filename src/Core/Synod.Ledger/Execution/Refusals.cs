@@ -37,6 +37,19 @@ internal static class Refusals
         return refusal with { Detail = refusal.Detail + Advice, Explanation = refusal.Explanation + Advice };
     }
 
+    /// <summary>Completes the refusal of a pending leg that passes through an account.</summary>
+    public static Refusal WithAdviceOnPassing(Refusal refusal)
+    {
+        const string Advice = " A reservation passes through an account without funds only on the shard of its first debited account. "
+            + "Give this account an overdraft, or keep the accounts on one shard.";
+        return refusal with { Detail = refusal.Detail + Advice, Explanation = refusal.Explanation + Advice };
+    }
+
+    public static Refusal TakesFromPassing(AccountId id, TransactionId reservation) => new(
+        RefusalCode.InsufficientFunds,
+        $"The reservation '{reservation}' only passes through the account '{id}', which lacks the funds for other amounts. "
+        + "Credit that account as much as you debit it.");
+
     public static Refusal Overflow(AccountId id, string side, bool isHeld) =>
         new(RefusalCode.Overflow, $"The {side} of the account '{id}', posted and pending, would pass 2^128 - 1.")
         {

@@ -8,14 +8,16 @@ internal record struct OpenAccountSurrogate(
 
 // TransfersPastLimits repeats the transfers to say PastLimits. Grain state of 1.10 and earlier may have the transfers only there, or only
 // in Granting, Successor or ConditionalSuccessor. The last two are no longer written.
+// With SettlesDebt, only TransfersSettlingDebt has the transfers, so that a silo without that field refuses the command.
 // Orleans numbers the parameters by their position, and earlier versions wrote to that of Unused.
-[GenerateSerializer, Immutable, Alias("synod.SubmitTransaction")]
+[GenerateSerializer, Immutable, Alias("synod.SubmitTransaction"), OmitDefaultMemberValues]
 internal record struct SubmitTransactionSurrogate(
     TransactionId Id, Transfer[] Transfers, PendingTerms? Pending, Metadata Metadata, Reference Reference, Timestamp? EffectiveAt,
     bool PastOverdraft, Formula[]? Formulas, [property: MapperIgnore] ulong[]? Unused, Amount? Total, Bound[]? Bounds,
     [property: MapperIgnore] GrantingTransfers? Granting, TransactionId? Replaces, [property: MapperIgnore] Transfer[]? Successor,
     bool PastFreeze, Amount[]? IfRemaining, [property: MapperIgnore] Transfer[]? ConditionalSuccessor,
-    [property: MapperIgnore] Transfer[]? TransfersPastLimits, NewestLeg[]? CheckedLegs);
+    [property: MapperIgnore] Transfer[]? TransfersPastLimits, NewestLeg[]? CheckedLegs,
+    [property: MapperIgnore] Transfer[]? TransfersSettlingDebt);
 
 [GenerateSerializer, Immutable, Alias("synod.Bound")]
 internal record struct BoundSurrogate(AccountId Account, Amount? AtLeast, Amount? AtMost);
@@ -105,16 +107,24 @@ internal sealed partial class CommandConverters :
 
     public SubmitTransaction FromSurrogate(SubmitTransactionSurrogate surrogate)
     {
-        surrogate.Transfers = surrogate.TransfersPastLimits
+        surrogate.Transfers = surrogate.TransfersSettlingDebt ?? surrogate.TransfersPastLimits
             ?? surrogate.ConditionalSuccessor ?? surrogate.Successor ?? surrogate.Granting?.Transfers ?? surrogate.Transfers;
-        return Map(surrogate, surrogate.Granting?.Expiries, pastLimits: surrogate.TransfersPastLimits is not null);
+        return Map(
+            surrogate, surrogate.Granting?.Expiries, pastLimits: surrogate.TransfersPastLimits is not null,
+            settlesDebt: surrogate.TransfersSettlingDebt is not null);
     }
 
-    private partial SubmitTransaction Map(SubmitTransactionSurrogate surrogate, TransferExpiry[]? expiries, bool pastLimits);
+    private partial SubmitTransaction Map(SubmitTransactionSurrogate surrogate, TransferExpiry[]? expiries, bool pastLimits, bool settlesDebt);
 
     public SubmitTransactionSurrogate ToSurrogate(SubmitTransaction value)
     {
         var surrogate = Map(value);
+        if (value.SettlesDebt)
+        {
+            surrogate.TransfersSettlingDebt = surrogate.Transfers;
+            surrogate.Transfers = [];
+        }
+
         surrogate.Granting = value.Expiries is { } expiries ? new(surrogate.Transfers, [.. expiries]) : null;
         surrogate.TransfersPastLimits = value.PastLimits ? surrogate.Transfers : null;
         return surrogate;
@@ -122,6 +132,7 @@ internal sealed partial class CommandConverters :
 
     [MapperIgnoreSource(nameof(SubmitTransaction.Expiries))]
     [MapperIgnoreSource(nameof(SubmitTransaction.PastLimits))]
+    [MapperIgnoreSource(nameof(SubmitTransaction.SettlesDebt))]
     private partial SubmitTransactionSurrogate Map(SubmitTransaction value);
 
     public partial Bound FromSurrogate(BoundSurrogate surrogate);

@@ -42,7 +42,7 @@ internal static class WriteSamples
         ("submit", Submit($"{Pay}, {Notes}, 'effectiveAt': '2025', 'bounds': [{{'account': 'ada', 'atLeast': '1', 'atMost': '99999'}}]")),
         ("submit", Submit($"{Pay}, 'pending': {{'timeout': 600}}, 'replaces': 'order', 'ifRemaining': ['600']")),
         ("submit", Submit($"{Pay}, 'pending': {{'postAt': '2099'}}, 'replaces': 'order'")),
-        ("submit", Submit("'transfers': [{'debit': 'bank', 'credit': 'ada', 'amount': '50', 'expiresAt': '2099'}]")),
+        ("submit", Submit("'transfers': [{'debit': 'bank', 'credit': 'ada', 'amount': '50', 'expiresAt': '2099'}], 'settlesDebt': true")),
         ("submit", Submit("'transfers': [{'debit': 'ada', 'credit': 'sales', 'amount': {'share': '1/2', 'of': 'bob', 'atMost': '40'}}]")),
         ("submit", Submit("'total': '50', 'transfers': [{'debit': 'bob', 'credit': 'sales'}, {'debit': 'ada', 'credit': 'sales'}]")),
         ("post", new("PostTransaction", "{'id': 'part', 'amounts': ['50'], 'effectiveAt': '2025'}", "order")),

@@ -30,6 +30,8 @@ internal sealed partial class BlockOverlay
 
     public LimitRules LimitRules => new(this);
 
+    public PassingRules PassingRules => new(this);
+
     public ReplacementRules ReplacementRules => new(this);
 
     public ReservationRules ReservationRules => new(this);

@@ -142,7 +142,8 @@ internal readonly struct DebitRules(BlockOverlay block)
         return true;
     }
 
-    private bool HasLimits(AccountId id) => CountersOf(id) is not [];
+    /// <summary>True if an account has a debit limit, or gets one when the chart opens it.</summary>
+    public bool HasLimits(AccountId id) => CountersOf(id) is not [];
 
     /// <summary>An account's counters. One that the chart is about to open has those of its rule.</summary>
     private LimitCounter[] CountersOf(AccountId id)

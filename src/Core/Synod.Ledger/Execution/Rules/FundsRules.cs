@@ -11,18 +11,32 @@ internal readonly struct FundsRules(BlockOverlay block)
     public static bool IsPassedBy(Entry entry) => entry.Additions?.IsPastOverdraft ?? false;
 
     /// <summary>Checks the funds of the staged accounts, after all transfers: an account may be overdrawn in between.</summary>
+    /// <param name="transfers">The staged transfers.</param>
     /// <param name="isPending">True if the entry's hold may be posted in part.</param>
-    public Refusal? RefusalOfStaged(bool isPending)
+    public Refusal? RefusalOfStaged(ReadOnlySpan<Transfer> transfers, bool isPending)
     {
         foreach (var account in Accounts.Staged)
         {
-            if (!account.HasFunds(isPending) && !account.IsCoveredByGrants && RefusalOfShortfall(account, isPending) is { } refusal)
+            if (!account.HasFunds(isPending) && !account.IsCoveredByGrants
+                && RefusalOfShortfall(account, transfers, isPending) is { } refusal)
             {
                 return refusal;
             }
         }
 
         return null;
+    }
+
+    /// <summary>How far an account's posted balance is below zero without its grants; 0 if this shard lacks the account.</summary>
+    public UInt128 DebtOf(AccountId id)
+    {
+        if (!Accounts.TryGet(id, out var account) || account.NormalSide != NormalSide.Credit)
+        {
+            return 0;
+        }
+
+        var granted = block.Grants.Of(id).Aggregate(BigInteger.Zero, (sum, grant) => sum + grant.Left.Value + grant.Reserved.Value);
+        return UInt128.CreateSaturating(granted - account.Totals.Balance(account.NormalSide));
     }
 
     /// <summary>Checks the bounds of the transaction that was just staged.</summary>
@@ -46,12 +60,25 @@ internal readonly struct FundsRules(BlockOverlay block)
         return null;
     }
 
-    /// <summary>The refusal of an account that lacks funds; null if the entry only lowers its debt.</summary>
-    private Refusal? RefusalOfShortfall(StagedAccount account, bool isPending)
+    /// <summary>The refusal of an account that lacks funds; null if the entry only lowers its debt, or passes through it.</summary>
+    private Refusal? RefusalOfShortfall(StagedAccount account, ReadOnlySpan<Transfer> transfers, bool isPending)
     {
         var lacking = account.ToAccount();
         var shortfall = account.ShortfallOf(isPending);
         var refusal = Refusals.InsufficientFunds(lacking, shortfall, account.MayHaveFunds(isPending));
+        if (block.PassingRules.PassesThrough(account, transfers))
+        {
+            // The shard that decides the postings could not see that they overdraw this shard's account.
+            if (isPending)
+            {
+                refusal = Refusals.WithAdviceOnPassing(refusal);
+            }
+            else if (block.Use(StoreFeature.PassingAccount, refusal) is null)
+            {
+                return null;
+            }
+        }
+
         if (LowersDebt(account, gain: -shortfall.Needed))
         {
             refusal = Refusals.WithAdviceToNet(refusal);

@@ -40,7 +40,7 @@ internal readonly struct TransferRules(BlockOverlay block)
             return againstGrants;
         }
 
-        return isPastOverdraft ? null : block.FundsRules.RefusalOfStaged(isPending);
+        return isPastOverdraft ? null : block.FundsRules.RefusalOfStaged(transfers, isPending);
     }
 
     /// <summary>The refusal of the first closed or frozen account that a transfer of 0 debits; null if there is none.</summary>
