@@ -206,6 +206,7 @@ export const OF_CHAINS = {
     'a deletion': deleted({}, { prefix: [1], shard: 1 }),
     'the end of a shard': entry(33, [[2], number(4, 1)]),
     'a new expiry': expiryChanged(NOW, 1),
+    'a kept grant': entry(48, [str8('gift'), str8('ada'), number(8, NOW), str8('promo'), amount(3)]),
     'a closed account': changed({ status: 2 }),
     'limits of a day and a month': plainLimits(DAY, MONTH),
     'a day begun': entry(37, [number(8, NOW + 1n), number(8, NOW + 2n)]),

@@ -1,5 +1,6 @@
 using Synod.Client;
 using Synod.Ledger;
+using Synod.Server;
 
 namespace Synod.Cli.Tests;
 
@@ -31,7 +32,12 @@ public sealed class CardWalkTests : IDisposable
     {
         for (var life = 0; life < Effort.Of(2, 8); life++)
         {
-            await using var server = await RunningServer.StartAsync(_directory.Data);
+            // In the model a reservation draws when it is made, which is the rule of format 12.
+            await using var server = await RunningServer.StartAsync(new ServerOptions(_directory.Data, "http://127.0.0.1:0")
+            {
+                Origin = "synod/test",
+                MaxFormat = 12,
+            });
             using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
             var client = Patient.Client(http);
             await client.CreateLedgerAsync(new CreateLedger(Bank, shards) { Together = shards > 1 ? 1 : null });

@@ -21,15 +21,15 @@ public partial class Scenario
         await bank.PayAsync("my:early", 30).Refuses("409 transaction-conflict");
         await bank.PayAsync("my:top-up", 100).Is(201);
 
-        await bank.PayAsync("my:order", 60, Pending, "my:ada", "my:bob")
-            .Is(201, "grantChanges.*.transaction=my:early my:late", "grantChanges.*.amount=30 30", "grantChanges.*.pending=true true");
+        var reserved = await bank.PayAsync("my:order", 60, Pending, "my:ada", "my:bob").Is(201);
+        Assert.DoesNotContain("grantChanges", reserved.Text, StringComparison.Ordinal);
         await bank.GetAsync(Ada).Is(200, "grants.*.transaction=my:early my:late", "grants.*.left=0 20", "grants.*.reserved=30 30");
         await bank.PostAsync(Order + "/post", """{"amounts": ["20"]}""").Is(201, "resolution.grantChanges.*.amount=20");
         await bank.PostAsync(Order + "/reverse", """{"id": "my:back", "amounts": ["5"]}""").Is(201, "grantChanges.*.kind=returned");
         await bank.GetAsync("accounts?id=my:ada").Is(200, "accounts.0.balance=165", "accounts.0.grants.*.left=15 50");
 
-        await bank.GetAsync("events?prefix=my:bob&kind=reserved&kind=pending-posted&kind=posted")
-            .Is(200, "events.*.data.transaction.grantChanges.*.amount=30 30 20 5");
+        await bank.GetAsync("events?prefix=my:bob&kind=pending-posted&kind=posted")
+            .Is(200, "events.*.data.transaction.grantChanges.*.amount=20 5");
         await bank.GetAsync($"shards/{given["shard"]}/blocks/{given["height"]}").Is(200, "entries.0.grantChanges.0.giver=my:cash");
         Assert.Single((await ProvenAsync(bank, "transactions/my:back/receipt")).Additions!.GrantChanges!);
         foreach (var path in new[] { "accounts?prefix=", $"{Ada}?at={given["height"]}", "accounts/my:bob", "transactions/my:top-up" })
@@ -54,6 +54,30 @@ public partial class Scenario
 
         Task<Answer> ScheduleAsync(string id, string start) =>
             bank.SubmitAsync(Transaction(id, PostAt(start), Expiring("my:cash", "my:ada", "\"30\"", "2099-02")));
+    });
+
+    [ContractFact]
+    public Task An_estimate_never_makes_the_pack_pay_while_the_allowance_lapses() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await bank.PayAsync("my:pack", 5000).Is(201);
+        await bank.SubmitAsync(Give("my:plan", 1000, "2099")).Is(201);
+        foreach (var chat in new[] { "my:a", "my:b", "my:c" })
+        {
+            await bank.PayAsync(chat, 1000, Pending, "my:ada", "my:bob").Is(201);
+        }
+
+        await PostAsync("my:b");
+        await PostAsync("my:a");
+
+        // The third chat outlasts the allowance, which keeps its rest for it.
+        var ended = await bank.PatchAsync("grants/my:plan", Ended).Is(200);
+        Assert.Contains("grant-kept", (await bank.GetAsync($"shards/{ended["shard"]}/blocks/{ended["height"]}").Is(200)).Text);
+        await bank.GetAsync(Ada).Is(200, "grants.*.left=0", "grants.*.reserved=400");
+        await PostAsync("my:c");
+        await bank.GetAsync(Ada).Is(200, "balance=5000");
+
+        async Task PostAsync(string chat) => await bank.PostAsync($"transactions/{chat}/post", """{"amounts": ["300"]}""")
+            .Is(201, "resolution.grantChanges.*.transaction=my:plan", "resolution.grantChanges.*.amount=300");
     });
 
     [ContractFact]
