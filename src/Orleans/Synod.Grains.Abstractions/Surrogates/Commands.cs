@@ -114,7 +114,8 @@ internal sealed partial class CommandConverters :
             settlesDebt: surrogate.TransfersSettlingDebt is not null);
     }
 
-    private partial SubmitTransaction Map(SubmitTransactionSurrogate surrogate, TransferExpiry[]? expiries, bool pastLimits, bool settlesDebt);
+    private partial SubmitTransaction Map(
+        SubmitTransactionSurrogate surrogate, TransferExpiry[]? expiries, bool pastLimits, bool settlesDebt);
 
     public SubmitTransactionSurrogate ToSurrogate(SubmitTransaction value)
     {
