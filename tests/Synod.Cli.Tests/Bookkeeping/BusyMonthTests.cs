@@ -58,7 +58,7 @@ public sealed class BusyMonthTests(ITestOutputHelper output) : IDisposable
             await loaded.StopAsync();
         }
 
-        await using var server = await ServerProcess.StartWithLittleMemoryAsync(_scratch["data"], mebibytes: 128);
+        await using var server = await ServerProcess.StartWithLittleMemoryAsync(_scratch["data"], mebibytes: 64);
         await server.UntilReadyAsync();
         using var get = Start(["statement", "get", "credits", .. January, "--server", server.Url]);
         using var verify = Start(["statement", "verify", "/dev/stdin", "--key", Keys, "--account", "credits", .. January]);
