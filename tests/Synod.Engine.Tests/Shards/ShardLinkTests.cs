@@ -177,7 +177,8 @@ public class ShardLinkTests
         var bytes = new LinkMessage(1, [call]).Encode();
         var two = new LinkMessage(1, [call, call]).Encode();
 
-        Assert.Equal("0000000000000001" + "01" + "0000000000000002" + "0000000000000003" + "0300000001622F3061", Convert.ToHexString(bytes));
+        Assert.Equal(
+            "0000000000000001" + "01" + "0000000000000002" + "0000000000000003" + "0300000001622F3061", Convert.ToHexString(bytes));
         for (var length = bytes.Length + 1; length < two.Length; length++)
         {
             Assert.Throws<FormatException>(() => _there.Link.Receive(two.AsMemory(0, length)));

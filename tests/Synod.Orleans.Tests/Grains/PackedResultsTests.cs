@@ -24,7 +24,7 @@ public class PackedResultsTests(SharedClusters clusters)
         [
             await PayAtLeaderAsync(cluster, Pay("plain", "world", "a", 300)),
             await PayAtLeaderAsync(cluster, Pay("pending", "a", "b", 7, new PendingTerms(60))),
-            await PayAtLeaderAsync(cluster, Pay("noted", "world", "a", 1) with { Metadata = Metadata.Of(("größe", "½"), ("order", "")) }),
+            await PayAtLeaderAsync(cluster, Pay("noted", "world", "a", 1) with { Metadata = Metadata.Of(("größe", "½"), ("no", "")) }),
             await PayAtLeaderAsync(cluster, Pay("wide", "world", "a", 1) with { Transfers = [wide, Move("a", "d", 2)] }),
         ];
         var changed = WithAccount(results[0], listed => listed with

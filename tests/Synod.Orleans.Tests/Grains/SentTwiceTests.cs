@@ -21,7 +21,8 @@ public class SentTwiceTests
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var network = new DelayingFilter(payment.Id, lost.SetResult);
         await using var cluster = await StartAsync(
-            disks, silos: 2, configure: silo => silo.AddOutgoingGrainCallFilter(network).Configure<LinkOptions>(o => o.LinksToItself = true));
+            disks, silos: 2,
+            configure: silo => silo.AddOutgoingGrainCallFilter(network).Configure<LinkOptions>(links => links.LinksToItself = true));
         await cluster.OpenBankAsync(shards);
 
         var paying = cluster.Ledger.SubmitAsync([payment], default);

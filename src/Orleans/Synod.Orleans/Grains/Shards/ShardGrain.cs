@@ -116,7 +116,8 @@ internal sealed partial class ShardGrain(
         _shard = shard;
         _loop = OnPool.RunDetachedAsync(() => shard.RunLoopAsync(end));
         IdRegister? register = null;
-        if (layout is (> 1 and var shards, var together))
+        var (shards, together) = layout;
+        if (shards > 1)
         {
             var all = AllShardsOf(shard, shards);
             var info = new LedgerInfo(shard.Key.Ledger, shards, default) { Together = together };
