@@ -20,7 +20,7 @@ internal static class DeploymentsCommand
         var variables = LoadOptions.Of<string[]>("--env", "NAME=VALUE: a variable that only this build's programs get. Repeat it.", []);
         var rounds = LoadOptions.Of("--rounds", "How often each build is measured with each load.", 5);
         var seconds = LoadOptions.Of("--duration", "Seconds of one round.", 1.0);
-        var settling = LoadOptions.Of("--settle", "Seconds after each round in which the work that trails it still counts.", 1.0);
+        var settling = LoadOptions.Of("--settle", "Seconds after each round in which the work that trails it still counts.", 1.5);
         var warmUp = LoadOptions.Of("--longest-warm-up", "Seconds after which a load is measured although the compiler works.", 900.0);
         var directory = LoadOptions.Of<string?>("--directory", "Where stores are made, on a disk. They are deleted afterwards.", null);
         var command = new Command("deployments", "Payments on a server, on three nodes and on three silos, each after its warm-up.")
