@@ -82,7 +82,7 @@ public sealed class ExpectedStatement
         {
             throw Unexpected("is of a closed period, not in recorded order");
         }
-        else if (proof.Index != _from && !(_from == 0 && entry is AccountOpened))
+        else if (_from == 0 ? entry is not AccountOpened : proof.Index != _from)
         {
             throw Unexpected($"begins at entry {proof.Index}, not at {(_from == 0 ? "the account's opening" : $"entry {_from}")}");
         }

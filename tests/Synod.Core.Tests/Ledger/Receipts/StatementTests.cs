@@ -60,6 +60,17 @@ public sealed class StatementTests : IDisposable
     }
 
     [Fact]
+    public void A_balance_at_index_0_does_not_pass_for_the_opening()
+    {
+        var lying = new SignedChain(_signer, "synod/test/bank/0");
+        lying.Add(new BalanceStated(Make.At(1), Ada, Euro, NormalSide.Credit, new Totals(Amount.Zero, new(7), Amount.Zero, Amount.Zero)));
+        var verifier = new StatementVerifier(ExpectedStatement.OfRecorded(LedgerName.Parse("bank"), Ada), _keys);
+        verifier.Add(Encoding.UTF8.GetBytes(lying.Receipt(0)));
+
+        Assert.Equal(ProofFault.Unexpected, Assert.Throws<ProofException>(verifier.Finish).Fault);
+    }
+
+    [Fact]
     public void The_golden_statement_holds()
     {
         var keys = Encoding.UTF8.GetString(Golden.Bytes("statement.vkey")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
