@@ -60,15 +60,20 @@ internal static class CreditSchema
             group by p.ledger, t.effective_day, p.id, p.account, a.asset, p.giver
         ) as changes
         where given <> 0 or used <> 0 or lapsed <> 0
-        """);
+        """,
+        Reads: Accounts.Name);
+
+    /// <summary>The views, each after those that it reads.</summary>
+    /// <param name="month">The database's expression for the month of <c>effective_day</c>, such as 2026-11.</param>
+    public static IEnumerable<MirrorView> Views(string month) => [Accounts, Changes, Months(month)];
 
     // Each ledger and giver gets a line of zeros for every month, so that the credit of an idle tenant is outstanding in that month too.
-    private static readonly MirrorView Months = new(
+    private static MirrorView Months(string month) => new(
         "credit_months",
         "The credit of one giver in a ledger and month, and what is outstanding at its end. The giver is null for permanent money.",
-        """
+        $"""
         with sums as (
-            select ledger, substr(cast(effective_day as text), 1, 7) as month, asset, giver,
+            select ledger, {month} as month, asset, giver,
                    sum(given) as given, sum(used) as used, sum(lapsed) as lapsed
             from credit_changes group by 1, 2, 3, 4
         ), lines as (
@@ -83,8 +88,6 @@ internal static class CreditSchema
             from lines group by ledger, month, asset, giver
         ) as months
         where given <> 0 or used <> 0 or lapsed <> 0 or outstanding <> 0
-        """);
-
-    /// <summary>The views, each after those that it reads.</summary>
-    public static IEnumerable<MirrorView> Views => [Accounts, Changes, Months];
+        """,
+        Reads: Changes.Name);
 }

@@ -5,6 +5,9 @@ namespace Synod.Cli;
 /// <content>Creates the tables and views, and upgrades those of an older version. Nothing else uses the connection meanwhile.</content>
 internal abstract partial class MirrorDatabase
 {
+    /// <summary>An expression for the month of <c>effective_day</c>, as a text such as 2026-11.</summary>
+    protected abstract string EffectiveMonth { get; }
+
     /// <summary>Connects, and creates the tables if there are none. <see cref="UpgradeAsync"/> must follow before any write.</summary>
     /// <exception cref="CliException">The tables are for a pattern and the mirror is not, or the other way round.</exception>
     public async Task OpenAsync(CancellationToken cancellationToken)
@@ -44,15 +47,13 @@ internal abstract partial class MirrorDatabase
             await AddMissingAsync(GrantSchema.Changes, cancellationToken);
             await AddMissingAsync(GrantSchema.Expiries, cancellationToken);
             var added = await AddMissingAsync(MirrorSchema.Transactions, cancellationToken);
-            foreach (var view in MirrorSchema.Views.Append(GrantSchema.View))
+            foreach (var view in MirrorSchema.Views.Append(GrantSchema.View).Concat(CreditSchema.Views(EffectiveMonth)))
             {
-                if (await NeedsCreationAsync(view, added, cancellationToken))
+                if (await NeedsCreationAsync(view, added, cancellationToken) && await CanCreateAsync(view, cancellationToken))
                 {
                     await CreateAsync(view, cancellationToken);
                 }
             }
-
-            await CreateCreditViewsAsync(cancellationToken);
         },
         cancellationToken);
 
@@ -122,21 +123,9 @@ internal abstract partial class MirrorDatabase
         await CreateAsync(GrantSchema.Expiries, cancellationToken);
     }
 
-    private async Task CreateCreditViewsAsync(CancellationToken cancellationToken)
-    {
-        foreach (var view in CreditSchema.Views)
-        {
-            if (!await HasAsync(view.Name, cancellationToken))
-            {
-                await CreateAsync(view, cancellationToken);
-            }
-            else if (!(await ColumnsOfAsync(view.Name, cancellationToken)).Contains(MirrorSchema.Ledger))
-            {
-                // Users have given the name to something else, which the later views cannot read.
-                return;
-            }
-        }
-    }
+    /// <summary>False if a view reads another that is missing, or that is the users' own and lacks the column of the ledger.</summary>
+    private async Task<bool> CanCreateAsync(MirrorView view, CancellationToken cancellationToken) => view.Reads is not { } other
+        || (await HasAsync(other, cancellationToken) && (await ColumnsOfAsync(other, cancellationToken)).Contains(MirrorSchema.Ledger));
 
     /// <summary>True if a view is missing or outdated. A view or table of the users' own that has its name stays.</summary>
     /// <param name="added">The columns that the table of transactions has just gained.</param>

@@ -170,7 +170,7 @@ internal static class MirrorSchema
                 from open_parts as part
             ) as lines
             group by ledger, account
-            """),
+            """, Reads: "open_parts"),
     ];
 
     /// <summary>Changes the accounts that are in <see cref="Changed"/>.</summary>

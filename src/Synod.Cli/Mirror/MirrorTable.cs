@@ -41,7 +41,8 @@ internal sealed record MirrorColumn<T>(string Name, ColumnType Type, string Comm
 
 /// <summary>A view of a mirror.</summary>
 /// <param name="Comment">A description of its rows. It also tells the view from one of the users' own, so it must not change.</param>
-internal sealed record MirrorView(string Name, string Comment, string Query);
+/// <param name="Reads">The name of the view that its query reads; null if it reads only tables.</param>
+internal sealed record MirrorView(string Name, string Comment, string Query, string? Reads = null);
 
 /// <summary>A table of a mirror, and how its rows are made.</summary>
 /// <param name="Key">The columns that identify a row within its ledger.</param>

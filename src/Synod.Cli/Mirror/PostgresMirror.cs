@@ -12,6 +12,9 @@ internal sealed class PostgresMirror : MirrorDatabase
     public PostgresMirror(NpgsqlConnection connection, MirrorScope scope)
         : base(connection, scope) => _connection = connection;
 
+    // A cast of a date to text would depend on the reader's DateStyle.
+    protected override string EffectiveMonth => "to_char(effective_day, 'YYYY-MM')";
+
     private string Schema => $"\"{Scope}\"";
 
     protected override string Find(string name) => $"""

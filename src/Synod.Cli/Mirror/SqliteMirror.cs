@@ -16,6 +16,8 @@ internal sealed class SqliteMirror : MirrorDatabase
     public SqliteMirror(SqliteConnection connection, MirrorScope scope)
         : base(connection, scope) => _connection = connection;
 
+    protected override string EffectiveMonth => "substr(effective_day, 1, 7)";
+
     protected override string Find(string name) => $"select count(*) from sqlite_master where name = '{name}' collate nocase";
 
     protected override string FindComment(string view) => $"select sql from sqlite_master where name = '{view}'";

@@ -99,6 +99,19 @@ public sealed class CreditMonthTests : IAsyncLifetime
         Assert.Equal(["540"], await _bank.QueryAsync(Given));
     }
 
+    [Fact]
+    public async Task The_mirror_starts_although_only_the_users_can_read_their_credit_accounts()
+    {
+        // The program sqlite3 has the function regexp, and the mirror's library has not.
+        await _bank.QueryAsync("""
+            drop view credit_accounts;
+            create view credit_accounts as select ledger, id as account from accounts where id regexp 'credits$'
+            """);
+        await _bank.RunAsync("transfer --id job --debit credits --credit sales --amount 0.30");
+
+        Assert.Equal(["570"], await _bank.QueryAsync("select balance from balances where account = 'credits'"));
+    }
+
     private async Task AssertMonthsAsync(params string[] expected)
     {
         Assert.Equal(expected, await _bank.QueryAsync(Months));

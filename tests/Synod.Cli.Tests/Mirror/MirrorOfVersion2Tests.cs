@@ -175,6 +175,20 @@ public sealed class MirrorOfVersion2Tests : IDisposable
         Assert.Empty(await ReadAsync("select name from sqlite_master where name = 'credit_months'"));
     }
 
+    [Fact]
+    public async Task The_balances_keep_working_if_they_read_a_view_of_the_users()
+    {
+        await using var server = await StartAsync(File);
+        await ReadAsync(AsItWas + """
+            drop view open_parts;
+            create view open_parts as select debit_account, credit_account, amount from transfers where amount = 10
+            """);
+
+        await server.MirrorAsync("bank", File);
+
+        Assert.Equal(["90|40"], await ReadAsync("select balance, debits_pending from balances where account = 'ada'"));
+    }
+
     private static async Task AssertUpgradeAsync(RunningServer server, string to, Func<string, Task<IReadOnlyList<string>>> read)
     {
         await read("create view mine as select account, balance from balances");

@@ -42,7 +42,10 @@ public sealed class TenantMirrorTests : IAsyncLifetime, IDisposable
     public async Task In_PostgreSQL_they_share_a_schema_with_the_name_of_the_pattern()
     {
         var postgres = await SharedPostgresServer.NewDatabaseAsync();
-        await AssertApartAsync(postgres.Connection, sql => postgres.ReadAsync($"set search_path to \"{Pattern}\"; {sql}"));
+
+        // The months of the views must not depend on how the reader writes dates.
+        const string Settings = $"set search_path to \"{Pattern}\"; set datestyle to german; ";
+        await AssertApartAsync(postgres.Connection, sql => postgres.ReadAsync(Settings + sql));
     }
 
     [Fact]
