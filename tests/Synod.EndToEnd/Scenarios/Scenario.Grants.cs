@@ -61,7 +61,7 @@ public partial class Scenario
     {
         await bank.PayAsync("my:pack", 5000).Is(201);
         await bank.SubmitAsync(Give("my:plan", 1000, "2099")).Is(201);
-        foreach (var chat in new[] { "my:a", "my:b", "my:c" })
+        foreach (var chat in (string[])["my:a", "my:b", "my:c"])
         {
             await bank.PayAsync(chat, 1000, Pending, "my:ada", "my:bob").Is(201);
         }

@@ -85,7 +85,7 @@ internal sealed class LimitOverlay(LimitBook book)
         MergeInto(target, Touched);
     }
 
-    private static void MergeInto(LimitBook target, IReadOnlyDictionary<int, LimitCounter[]>? changed)
+    private static void MergeInto(LimitBook target, IEnumerable<KeyValuePair<int, LimitCounter[]>>? changed)
     {
         if (changed is null)
         {
