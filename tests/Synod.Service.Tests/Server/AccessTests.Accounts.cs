@@ -33,6 +33,32 @@ public sealed partial class AccessTests
             AssertAsync(status, key, HttpMethod.Post, "/v1/ledgers/bank/batches", $"{{\"{mode}\": true, \"items\": [{items}" + "}}]}");
     }
 
+    [Theory]
+    [InlineData("settle", """ "price": "9" """, "workIsDone")]
+    [InlineData("correct", """ "transfers": [{"debit": "sellers:1", "credit": "till", "amount": "1"}] """, "pastOverdraft")]
+    public async Task A_price_needs_the_right_to_write_and_a_debt_needs_its_own(string route, string fields, string flag)
+    {
+        var path = "/v1/ledgers/bank/transactions/t-1/" + route;
+
+        await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, path, "{" + fields + "}");
+        await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Post, path, "{" + fields + "}");
+        var refused = await AssertAsync(HttpStatusCode.Forbidden, "writer", HttpMethod.Post, path, $"{{{fields}, \"{flag}\": true}}");
+        Assert.Contains("past-overdraft", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_grant_settles_a_debt_only_for_a_key_that_may_write()
+    {
+        const string Grant = """
+            {"id": "g", "settlesDebt": true,
+             "transfers": [{"debit": "sellers:1", "credit": "till", "amount": "1", "expiresAt": "2099-01-01T00:00:00Z"}]}
+            """;
+
+        var refused = await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, "/v1/ledgers/bank/transactions", Grant);
+
+        Assert.Contains("bank/write", refused.GetProperty("detail").GetString(), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_refused_null_in_a_batch_needs_no_wider_key_and_reveals_no_balance()
     {

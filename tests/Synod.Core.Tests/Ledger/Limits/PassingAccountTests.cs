@@ -58,6 +58,34 @@ public class PassingAccountTests
         AssertLacksFunds(shard, Chat("a", 20, 20));
     }
 
+    [Fact]
+    public void The_auditor_refuses_a_post_that_takes_more_out_than_it_brings_in()
+    {
+        var shard = Open().Have(Chat("a", 20, 20));
+        shard.Commit();
+
+        Assert.Null(shard.AuditFaultOf([Posted(3, 3)]));
+        Assert.Contains("takes more from 'team'", shard.AuditFaultOf([Posted(3, 4)]), StringComparison.Ordinal);
+
+        static PendingPosted Posted(ulong into, ulong outOf) => new(Make.At(3), Make.Id("a"), new(Chat("a", into, outOf).Transfers));
+    }
+
+    [Fact]
+    public void The_auditor_lets_only_even_reservations_pass_and_only_through_a_limit()
+    {
+        var shard = Open();
+        shard.Commit();
+
+        Assert.Null(shard.AuditFaultOf([Reserved(20, 20)]));
+        Assert.Contains("'team' passes its overdraft", shard.AuditFaultOf([Reserved(19, 20)]), StringComparison.Ordinal);
+
+        shard.Next(4).Have(Limits.Limit(null, account: "team")).Commit();
+        Assert.Contains("'team' passes its overdraft", shard.AuditFaultOf([Reserved(20, 20)]), StringComparison.Ordinal);
+
+        static TransactionReserved Reserved(ulong into, ulong outOf) =>
+            new(Make.At(4), Make.Id("a"), new TransferList(Chat("a", into, outOf).Transfers), default, null, null);
+    }
+
     private static TestShard Open()
     {
         var shard = Limits.OpenLimited();
