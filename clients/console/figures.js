@@ -122,8 +122,8 @@ export function priceOf(history, member) {
   const [order, newest] = [own[0], replacement ?? steps[steps.length - 1]];
   const linked = [...corrections, ...reversals].filter(one => orderCorrectedBy(one.id) === order.id);
   const charges = [...own, ...linked.filter(one => !one.reverses)];
-  if (!isComplete || member.reverses || order.reverses || newest.status === 'pending' || !canBeLinked(order.id) || !charges.some(hasRest)
-    || own.some(one => isGrant(one) || correctionOf(history, one))) {
+  if (!isComplete || member.reverses || order.reverses || ['pending', 'expired'].includes(newest.status) || !canBeLinked(order.id)
+    || !charges.some(hasRest) || own.some(one => isGrant(one) || correctionOf(history, one))) {
     return null;
   }
 

@@ -2,7 +2,7 @@
 // Reads all transactions of an order, beginning at any one of them.
 
 import { ask, path, withQuery } from './api.js';
-import { canBeLinked, correctionId, isRefund, orderCorrectedBy, settledBy, settlementOf } from './links.js';
+import { canBeLinked, canNameSettlement, correctionId, isRefund, orderCorrectedBy, settledBy, settlementOf } from './links.js';
 import { allTransactions, transactionsOf } from './lookup.js';
 import { wasReserved } from './payment.js';
 
@@ -35,7 +35,7 @@ export const capturesOf = async (ledger, { id }, signal) => (await allTransactio
 
 /** @type {(ledger: string, newest: Api.Transaction) => Promise<Api.Transaction[]>} The settlement after a timeout, if there is one. */
 const lateSettlementOf = async (ledger, { id, status }) =>
-  status === 'expired' && canBeLinked(id) ? [...(await transactionsOf(ledger, [settlementOf(id)])).values()] : [];
+  status === 'expired' && canNameSettlement(id) ? [...(await transactionsOf(ledger, [await settlementOf(id)])).values()] : [];
 
 /** @type {(ledger: string, order: Api.Transaction) => Promise<Api.Transaction[]>} The corrections that name it in their ids. */
 async function linkedCorrectionsOf(ledger, { id, status, reverses }) {

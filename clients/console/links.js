@@ -1,6 +1,7 @@
 // @ts-check
 // Links within a ledger. Their addresses are built from ids, encoded: users' text never becomes an address.
 
+import { hex } from '../verify/proof.js';
 import { path, withQuery } from './api.js';
 import { h } from './dom.js';
 import { dateAndTime } from './format.js';
@@ -19,17 +20,27 @@ export const toAccount = (ledger, id, dates = {}) => h('a', { href: withQuery(pa
  */
 export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transactions', id) }, id);
 
-/** @param {string} id The ledger puts an id into those of its settlement and its corrections, so it must leave room. */
+/** @param {string} id The ledger puts an id into those of its settlement and its corrections, if it leaves room. */
 export const canBeLinked = id => id.length <= 107;
 
+/** @param {string} reservation Its id. A long one must be hashed, which browsers do only on HTTPS. */
+export const canNameSettlement = reservation => canBeLinked(reservation) || isSecureContext;
+
 /** @param {string} reservation Its id. */
-export const settlementOf = reservation => `synod:settlement:${reservation}`;
+export async function settlementOf(reservation) {
+  if (canBeLinked(reservation)) {
+    return `synod:settlement:${reservation}`;
+  }
+
+  const digest = hex(new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(reservation))));
+  return `synod:settlement:${reservation.slice(0, 46)}-${digest}`;
+}
 
 /** @type {(order: string, number: number) => string} */
 export const correctionId = (order, number) => `synod:correction:${number}:${order}`;
 
-/** @param {string} id The id of the reservation that this transaction settles, if any. */
-export const settledBy = id => /^synod:settlement:(.+)$/.exec(id)?.[1];
+/** @param {string} id The id of the reservation that this transaction settles, if this id contains it whole. */
+export const settledBy = id => /^synod:settlement:(.{1,107})$/.exec(id)?.[1];
 
 /** @param {string} id The id of the first transaction of the order that this one corrects, if any. */
 export const orderCorrectedBy = id => /^synod:correction:\d+:(.+)$/.exec(id)?.[1];

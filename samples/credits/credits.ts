@@ -104,8 +104,8 @@ async function charge(books: Ledger, id: string, price: bigint): Promise<void> {
       return charge(books, id, 0n);
     }
 
-    // Another run has charged its price, or staff have cancelled the job.
-    if (!(error instanceof Refused && ['transaction-conflict', 'already-voided'].includes(error.code))) {
+    // Another run has charged its price, staff have cancelled the job, or it has expired and costs nothing more.
+    if (!(error instanceof Refused && ['transaction-conflict', 'already-voided', 'already-expired'].includes(error.code))) {
       throw error;
     }
   }

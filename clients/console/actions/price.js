@@ -56,7 +56,7 @@ export async function settle({ ledger: { name: ledger }, rights }, reservation, 
       };
       const isCovered = status === 'pending' && due.every((one, i) => BigInt(one.amount) <= BigInt(left[i].amount));
       const review = await (isCovered ? reviewOf(ledger, label, { post }, { id, moves: due, day })
-        : reviewOf(ledger, label, { submit }, { id: settlementOf(id), moves, day, reference, pastOverdraft: workIsDone }));
+        : reviewOf(ledger, label, { submit }, { id: await settlementOf(id), moves, day, reference, pastOverdraft: workIsDone }));
       const body = { amounts: withCaptures(due, captured), workIsDone, effectiveAt };
       return { ...review, writes: [{ method: 'POST', address: path(ledger, 'transactions', id, 'settle'), body }], isCurrent };
     },

@@ -20,7 +20,7 @@ import { correctionOf, figuresOf, hasRest, headlineOf, lineageOf, movesMoney, pr
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
 import { grantChanges } from '../grants.js';
 import { readHistory, readTransaction } from '../history.js';
-import { canBeLinked, kindTag, named, orderCorrectedBy, reversalOf, settledBy, toAccount, toTransaction } from '../links.js';
+import { canNameSettlement, kindTag, named, orderCorrectedBy, reversalOf, settledBy, toAccount, toTransaction } from '../links.js';
 import { namesOf } from '../lookup.js';
 import { titleOf } from '../orders.js';
 import { refundedText, sidesOf, totalText } from '../payment.js';
@@ -263,9 +263,9 @@ async function actions(page, shown, history) {
   const wording = history && scope && (await readRefundables(page, scope)).length > 0 && wordingOf(history, shown);
   const price = history && priceOf(history, shown);
 
-  // After its timeout, a reservation is charged once, and a correction counts as that.
-  const isUncharged = shown.status === 'expired' && history?.steps.at(-1)?.id === shown.id && !price?.revision;
-  const maySettle = (shown.status === 'pending' || isUncharged) && !shown.reverses && canBeLinked(shown.id);
+  // After its timeout, a reservation is charged once.
+  const isUncharged = shown.status === 'expired' && history?.steps.at(-1)?.id === shown.id;
+  const maySettle = (shown.status === 'pending' || isUncharged) && !shown.reverses && canNameSettlement(shown.id);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, captureVerb(shown), id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],

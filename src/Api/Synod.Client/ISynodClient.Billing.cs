@@ -14,6 +14,7 @@ public partial interface ISynodClient
     /// <see cref="SettlePending.WorkIsDone"/>.</para>
     /// <para><see cref="ProblemCodes.TransactionConflict"/>: it was settled at another price.</para>
     /// <para><see cref="ProblemCodes.AlreadyVoided"/>: it was voided, so it is never charged.</para>
+    /// <para><see cref="ProblemCodes.AlreadyExpired"/>: it has expired, and nothing is left to charge at this price.</para>
     /// <para><see cref="ProblemCodes.AmountExceedsPending"/>: its captures have charged more than the price.</para>
     /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
     /// </exception>
@@ -39,7 +40,7 @@ public partial interface ISynodClient
     /// </returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.InsufficientFunds"/>: an account cannot pay the difference.</para>
-    /// <para><see cref="ProblemCodes.NotPosted"/>: the order is still pending, or has charged nothing.</para>
+    /// <para><see cref="ProblemCodes.NotPosted"/>: the order is pending, has expired unsettled, or has charged nothing.</para>
     /// <para><see cref="ProblemCodes.AmountExceedsOriginal"/>: more was refunded than it would charge.</para>
     /// <para><see cref="ProblemCodes.TransactionConflict"/>: the order is not at the given revision.</para>
     /// <para><see cref="ProblemCodes.BatchApart"/>: it needs several transactions, and spans shards.</para>

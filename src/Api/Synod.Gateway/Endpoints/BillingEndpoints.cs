@@ -32,8 +32,8 @@ internal static class BillingEndpoints
                 Body = ("SettleRequest", () => BillingInput.Settle),
                 Problems =
                 [
-                    .. OfCharges, ProblemType.NotPending, ProblemType.AlreadyVoided, ProblemType.AmountExceedsPending,
-                    ProblemType.NotReplaceable, ProblemType.FormulasApart,
+                    .. OfCharges, ProblemType.NotPending, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired,
+                    ProblemType.AmountExceedsPending, ProblemType.NotReplaceable, ProblemType.FormulasApart,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/correct", CorrectAsync).Produces<ResultsBody>().Document(new()
@@ -76,11 +76,6 @@ internal static class BillingEndpoints
         if (correction.PastOverdraft)
         {
             call.Caller.Require(Right.PastOverdraft, name);
-        }
-
-        if (isPreview)
-        {
-            call.Caller.Require(Right.Read, name);
         }
 
         var steps = await call.CorrectAsync(name, correction, isPreview);

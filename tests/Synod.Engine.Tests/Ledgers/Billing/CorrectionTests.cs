@@ -155,6 +155,19 @@ public class CorrectionTests
     }
 
     [Fact]
+    public async Task An_expired_order_is_corrected_only_after_its_settlement()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", ForAMinute, (Wallet, Seller, 50)));
+        await bank.CaptureAsync("part", 30);
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(61));
+
+        Assert.Equal("NotPosted", await bank.CorrectAsync((Wallet, Seller, 45)));
+        Assert.Equal(("new", "new"), (await bank.SettleAsync(40), await bank.CorrectAsync((Wallet, Seller, 45))));
+        Assert.Equal(("repeat", "45"), (await bank.SettleAsync(40), await bank.BalanceAsync(Seller)));
+    }
+
+    [Fact]
     public async Task Grants_refunds_and_voided_orders_have_no_price()
     {
         await using var bank = await StartFundedAsync();

@@ -38,7 +38,7 @@ public class SettlementTests
 
         var results = new[] { await bank.SettleAsync(price), await bank.SettleAsync(price) };
 
-        Assert.Equal([isLate && price == 0 ? "repeat" : "new", "repeat"], results);
+        Assert.Equal(isLate && price == 0 ? "AlreadyExpired AlreadyExpired" : "new repeat", string.Join(' ', results));
         Assert.Equal(($"{100 - price}/0", $"{price}"), (await bank.StateAsync(Wallet), await bank.BalanceAsync(payee)));
     }
 
@@ -151,23 +151,56 @@ public class SettlementTests
         Assert.Equal([first, second], await bank.BalancesAsync(Team, Wallet));
     }
 
-    [Fact]
-    public async Task Only_a_reservation_whose_id_leaves_room_is_settled()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    public async Task A_late_price_that_nothing_would_record_is_not_acknowledged(ulong price)
+    {
+        await using var bank = await StartJobAsync();
+        await bank.CaptureAsync("part", 4);
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(61));
+
+        Assert.Equal(("AlreadyExpired", "96/0"), (await bank.SettleAsync(price), await bank.StateAsync(Wallet)));
+        Assert.Equal(("new", "TransactionConflict"), (await bank.SettleAsync(6), await bank.SettleAsync(price)));
+    }
+
+    [Theory]
+    [InlineData(StepIds.MaxLength, true)]
+    [InlineData(StepIds.MaxLength + 1, true)]
+    [InlineData(128, true)]
+    [InlineData(128, false)]
+    public async Task Long_ids_that_differ_only_at_the_end_are_each_settled_once(int length, bool isLate)
     {
         await using var bank = await StartFundedAsync();
-        var longest = new string('x', StepIds.MaxLength);
+        string[] ids = ["a".PadLeft(length, 'x'), "b".PadLeft(length, 'x')];
+        await bank.DoAsync(Pay(ids[0], ForAMinute, (Wallet, Usage, 10)));
+        await bank.DoAsync(Pay(ids[1], ForAMinute, (Wallet, Usage, 10)));
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(isLate ? 61 : 1));
+
+        foreach (var id in ids)
+        {
+            var settlement = new SettlePending(TransactionId.Parse(id), new Amount(11));
+            Assert.Equal(("new", "repeat"), (await bank.SettleAsync(settlement), await bank.SettleAsync(settlement)));
+            Assert.Equal("TransactionConflict", await bank.SettleAsync(settlement with { Price = new Amount(12) }));
+        }
+
+        Assert.Equal("78/0", await bank.StateAsync(Wallet));
+    }
+
+    [Fact]
+    public async Task Only_a_reservation_that_is_no_refund_is_settled()
+    {
+        await using var bank = await StartFundedAsync();
         await bank.DoAsync(Pay("paid", null, (Wallet, Usage, 10)));
         await bank.DoAsync(new ReverseTransaction(TransactionId.Parse("back"), TransactionId.Parse("paid")) { Pending = Open });
-        await bank.DoAsync(Pay(longest, Open, (Wallet, Usage, 10)));
-        await bank.DoAsync(Pay(longest + "x", Open, (Wallet, Usage, 10)));
 
         var results = new List<string>();
-        foreach (var id in new[] { "none", "paid", "back", longest + "x", longest })
+        foreach (var id in "none paid back".Split(' '))
         {
             results.Add(await bank.SettleAsync(new SettlePending(TransactionId.Parse(id), new Amount(11))));
         }
 
-        Assert.Equal(["TransactionNotFound", "NotPending", "NotReplaceable", "LimitReached", "new"], results);
+        Assert.Equal(["TransactionNotFound", "NotPending", "NotReplaceable"], results);
     }
 
     private static async Task<ShardedBank> StartJobAsync()

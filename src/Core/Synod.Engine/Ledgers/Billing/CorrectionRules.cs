@@ -84,6 +84,12 @@ internal sealed class CorrectionRules
             return OrderRefusals.NothingPosted(_id);
         }
 
+        // A settlement may still come. It has another id than a correction, so neither would stop the other.
+        if (_order.Newest.Status == TransactionStatus.Expired)
+        {
+            return OrderRefusals.Unsettled(_order.Newest.Creation.Id);
+        }
+
         if (_order.Steps.Any(step => step.Creation.Additions?.GrantChanges?.Any(IsGiftOrLapse) == true))
         {
             return OrderRefusals.CorrectedGrant(_id);

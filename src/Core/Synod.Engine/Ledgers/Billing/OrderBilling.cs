@@ -166,14 +166,14 @@ internal sealed class OrderBilling(LedgerShards ledger)
     private async ValueTask<OrderHistory> WithLaterStepsAsync(OrderHistory order, CancellationToken cancellationToken)
     {
         var (first, newest) = (order.First.Creation.Id, order.Newest.Creation.Id);
-        if (order.Newest.Status == TransactionStatus.Expired && CanBeLinked(newest)
-            && await FindAsync(StepIds.ForSettlement(newest)) is { } late)
+        if (order.Newest.Status == TransactionStatus.Expired && await FindAsync(StepIds.ForSettlement(newest)) is { } late)
         {
             order = order with { Steps = [.. order.Steps, late] };
         }
 
         var corrections = new List<TransactionView>();
-        var mayBeCorrected = order.Newest.Status != TransactionStatus.Pending && CanBeLinked(first);
+        var mayBeCorrected = order.Newest.Status is TransactionStatus.Posted or TransactionStatus.Voided
+            && first.AsSpan().Length <= StepIds.MaxLength;
         while (mayBeCorrected && corrections.Count < CorrectTransaction.MaxPerOrder
             && await FindAsync(StepIds.ForCorrection(first, corrections.Count + 1)) is { } next)
         {
@@ -181,8 +181,6 @@ internal sealed class OrderBilling(LedgerShards ledger)
         }
 
         return order with { Corrections = corrections };
-
-        static bool CanBeLinked(TransactionId id) => id.AsSpan().Length <= StepIds.MaxLength;
 
         ValueTask<TransactionView?> FindAsync(TransactionId id) =>
             ledger.RunAsync(new FindTransaction(id, ReadConsistency.Local), cancellationToken);

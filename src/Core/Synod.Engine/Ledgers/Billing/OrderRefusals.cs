@@ -18,8 +18,8 @@ internal static class OrderRefusals
 
     public static Refusal LongId(TransactionId id) => Of(
         RefusalCode.LimitReached,
-        $"The id '{id}' is too long for a settlement or a correction, whose own id contains it. Use ids of at most {StepIds.MaxLength} "
-        + "characters. For this one, post, void or refund instead.");
+        $"The id '{id}' is too long for a correction, whose own id contains it. Use ids of at most {StepIds.MaxLength} "
+        + "characters. For this one, refund or charge the difference instead.");
 
     public static Refusal NeverPending(TransactionId id) => Of(
         RefusalCode.NotPending, $"Transaction '{id}' was posted at once, so there is nothing to settle. To change its price, correct it.");
@@ -39,18 +39,26 @@ internal static class OrderRefusals
     public static Refusal Voided(TransactionId id) => Of(
         RefusalCode.AlreadyVoided, $"The pending transaction '{id}' was voided, so it is never charged. To pay, submit a new transaction.");
 
+    public static Refusal NothingDue(TransactionId id) => Of(
+        RefusalCode.AlreadyExpired,
+        $"The pending transaction '{id}' has expired, and nothing is left to charge at this price. No further request is needed.");
+
     public static Refusal OtherPrice(TransactionId id) =>
         Of(RefusalCode.TransactionConflict, $"The pending transaction '{id}' was settled at another price. To change that, correct it.");
 
     public static Refusal BelowCaptures(TransactionId id) => Of(
         RefusalCode.AmountExceedsPending,
-        $"The price does not include all that was captured for '{id}'. Settle it at zero, which keeps the captures, and then correct it.");
+        $"The price does not include all that was captured for '{id}'. Void the rest if it is still pending, and refund the excess.");
 
     public static Refusal CorrectedRefund(TransactionId id, TransactionId original) => Of(
         RefusalCode.AmbiguousRequest, $"Transaction '{id}' is a refund, which has no price. Reverse it, or correct '{original}' instead.");
 
     public static Refusal StillOpen(TransactionId id) =>
         Of(RefusalCode.NotPosted, $"Transaction '{id}' is still pending. Settle it at the right price, or void it before you correct it.");
+
+    public static Refusal Unsettled(TransactionId id) => Of(
+        RefusalCode.NotPosted,
+        $"Transaction '{id}' has expired, and may still be settled. To charge more, settle it. To charge less, refund its captures.");
 
     public static Refusal NothingPosted(TransactionId id) =>
         Of(RefusalCode.NotPosted, $"Nothing was posted for '{id}', so there is nothing to correct. To pay, submit a new transaction.");

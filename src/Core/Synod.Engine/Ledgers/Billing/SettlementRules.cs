@@ -51,11 +51,6 @@ internal sealed class SettlementRules
             return OrderRefusals.SettledGrant(Id);
         }
 
-        if (Id.AsSpan().Length > StepIds.MaxLength)
-        {
-            return OrderRefusals.LongId(Id);
-        }
-
         if (_asked.Amounts is { } amounts)
         {
             return amounts.Count == Reserved.Count ? null : OrderRefusals.AmountCount(Id, Reserved.Count, amounts.Count);
@@ -74,19 +69,12 @@ internal sealed class SettlementRules
             TransactionStatus.Voided => OrderPlan.Refused(OrderRefusals.Voided(Id)),
             TransactionStatus.Posted => OrderPlan.Refused(OrderRefusals.OtherPrice(Id)),
             _ when due is null => OrderPlan.Refused(OrderRefusals.BelowCaptures(Id)),
-            TransactionStatus.Expired => PlanAfterTimeout(due),
+
+            // No entry could record this price, so a later request with another one would not conflict.
+            TransactionStatus.Expired when due.IsNothing => OrderPlan.Refused(OrderRefusals.NothingDue(Id)),
+            TransactionStatus.Expired => new OrderPlan([Charge(due)]),
             _ => new OrderPlan([EndOfOpen(due)]),
         };
-    }
-
-    private OrderPlan PlanAfterTimeout(Due due)
-    {
-        if (due.IsNothing)
-        {
-            return OrderPlan.Nothing;
-        }
-
-        return _order.Corrections.Count > 0 ? OrderPlan.Refused(OrderRefusals.OtherPrice(Id)) : new OrderPlan([Charge(due)]);
     }
 
     private Command EndOfOpen(Due due)
