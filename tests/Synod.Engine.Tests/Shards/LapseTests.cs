@@ -128,6 +128,21 @@ public class LapseTests
     }
 
     [Fact]
+    public async Task A_scheduled_grant_does_not_let_a_batch_charge_a_lapsed_refund_again()
+    {
+        await using var machine = new Machine();
+        var server = await StartWithPaidJobAsync(machine, minutesLater: 2);
+        Command[] batch = [Reversal, GiveInAMinute(machine, Timestamp.Max), Replacement];
+
+        var results = await server.SubmitBatchAsync(Bank, batch, atomic: true, preview: false, default);
+        await Simulated.RunUntilIdleAsync();
+
+        var why = Assert.IsType<CommandResult.Refused>(results[0]).Why;
+        Assert.Equal((RefusalCode.AgainstGrant, 2), (why.Code, why.Item));
+        Assert.Equal("100", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
     public async Task A_refund_to_an_expired_grant_is_in_no_balance_of_its_preview_or_of_the_events()
     {
         await using var machine = new Machine();
@@ -186,6 +201,9 @@ public class LapseTests
         machine.Time.Advance(TimeSpan.FromMinutes(minutesLater));
         return server;
     }
+
+    private static SubmitTransaction GiveInAMinute(Machine machine, Timestamp expiry) =>
+        Give("ahead", "a", expiry) with { Pending = new PendingTerms { PostAt = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1)) } };
 
     private static SubmitTransaction Give(string id, string to, Timestamp expiry) =>
         Pay(id, "world", to, 1) with { Expiries = [new(0, expiry)] };

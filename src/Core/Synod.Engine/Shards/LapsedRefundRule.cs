@@ -30,7 +30,8 @@ internal sealed class LapsedRefundRule(BlockDraft draft)
     /// <returns>An account that it debits, and whose refund lapses; null for none.</returns>
     private AccountId? NotePayment(SubmitTransaction payment)
     {
-        foreach (var expiry in payment.Expiries ?? [])
+        // A scheduled grant is not there yet, so it cannot pay.
+        foreach (var expiry in payment is { Pending: null, Expiries: { } given } ? given : [])
         {
             _granted.Add(payment.Transfers[expiry.Transfer].Credit);
         }
