@@ -183,6 +183,20 @@ public class LapseTests
         Assert.Equal(["100 102 102", expected[^1]], await ReadBalancesAsync(server, crosses: 101, EventKinds.Posted));
     }
 
+    [Fact]
+    public async Task A_scheduled_grant_that_has_expired_before_it_is_given_is_available_in_no_event()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(2));
+        await server.SubmitAsync(Bank, [Pay("top-up", "world", "a", 100), GiveInAMinute(machine, expiry)], default);
+
+        machine.Time.Advance(TimeSpan.FromMinutes(3));
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.Equal(["100 101 100", "101 100 100"], (await ReadBalancesAsync(server, crosses: null))[^2..]);
+    }
+
     // The balance before each event of the account, the one after it, and the available amount.
     private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses, EventKinds kinds = EventKinds.All)
     {

@@ -105,9 +105,12 @@ public sealed partial class BlockDraft
         bool HasDueReservation(bool isDebit) => Overlay.FirstDueOf(new AccountSide(id, isDebit)) is not null;
     }
 
-    /// <summary>Lapses the due grants of a reservation's payers before it ends, so that their rest keeps the date of the expiry.</summary>
-    private bool TryLapseBefore(Reservation due) =>
-        Overlay.Grants.AreNone || Overlay.IsSealed || due.Transfers.All(transfer => TryLapseOn(transfer.Debit));
+    /// <summary>
+    /// Lapses the due grants of a reservation's payers before it ends, so that their rest keeps the date of the expiry. The receivers of a
+    /// scheduled grant catch up too: if it has expired, its own lapse must follow it directly.
+    /// </summary>
+    private bool TryLapseBefore(Reservation due) => Overlay.Grants.AreNone || Overlay.IsSealed
+        || due.Transfers.All(transfer => TryLapseOn(transfer.Debit) && (due.Gifts is null || TryLapseOn(transfer.Credit)));
 
     /// <summary>Appends the entry that makes the shard's reservations estimates. Returns false if the block has no room.</summary>
     private bool TrySwitchToEstimates(SettingChanged entry)

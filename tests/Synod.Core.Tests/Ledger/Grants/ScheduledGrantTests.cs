@@ -54,6 +54,14 @@ public sealed class ScheduledGrantTests : IDisposable
         Assert.Equal("Given A 30, Lapsed A 30", Changes(_shard.Next(25)));
 
     [Fact]
+    public void During_a_backlog_the_older_grants_of_its_holder_lapse_before_it()
+    {
+        _shard.Have(Give("old", 8, until: 5), Hold("job", 5)).Next(25, expire: false);
+
+        Assert.Equal("Lapsed old 3, Given A 30, Lapsed A 30", Did(Pay("late", 1)));
+    }
+
+    [Fact]
     public void Its_transfers_take_only_permanent_money()
     {
         _shard.Next(10);

@@ -97,13 +97,15 @@ internal sealed class ImmediateLapses(ShardReads shard)
             await FindAsync(index) is { IsLapse: true } or LimitWarned or AccountChanged
             || await FindAsync(index - 1) is PendingVoided { ReplacedBy: not null };
 
-        /// <summary>The accounts to which an entry refunds or releases amounts.</summary>
+        /// <summary>The accounts to which an entry refunds, releases or gives amounts.</summary>
         private async ValueTask<HashSet<AccountId>> FindReceiversAsync(ulong index)
         {
             switch (await FindAsync(index))
             {
                 case TransactionPosted { Reverses: not null } refund:
                     return [.. refund.Transfers.Select(transfer => transfer.Credit)];
+                case PendingPosted { Additions.GrantChanges: [{ Kind: GrantChangeKind.Given }, ..] gifts } scheduled:
+                    return [.. gifts.Select(gift => scheduled.Transfers[gift.Transfer].Credit)];
                 case ResolutionEntry end:
                     var creation = (await shard.PlacesOfAsync([end.Id], cancellationToken))[end.Id].Creation;
                     var reserved = (TransactionEntry)(await shard.Blocks.OfEntryAsync(creation, cancellationToken)).Entry(creation);
