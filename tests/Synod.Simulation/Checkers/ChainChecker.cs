@@ -224,7 +224,7 @@ public sealed class ChainChecker(ShardKey shard, VerifierKey key)
             && reverse.Pending is null == refund is TransactionPosted,
         (ChangeMetadata change, MetadataChanged changed) => change.Id == changed.Id,
         (ChangeGrant change, GrantExpiryChanged changed) => Grants.Fulfills(changed, change),
-        (ChangeGrant change, TransactionPosted unchanged) => change.Id == unchanged.Id,
+        (ChangeGrant change, TransactionEntry unchanged) => change.Id == unchanged.Id,
         (CapturePending capture, TransactionPosted { Additions.Capture: { } part } posted) =>
             capture.Id == posted.Id && capture.Reservation == part.Reservation,
         (PostPending post, PendingPosted posted) => post.Id == posted.Id,

@@ -85,6 +85,7 @@ public sealed partial class BlockDraft
             CapturePending capture => capture.Reservation,
             VoidPending @void => @void.Id,
             AbortTransaction abort => abort.Id,
+            ChangeGrant change => change.Id,
             _ => null,
         };
         return id is null || TryExpireIfDue(id.Value);

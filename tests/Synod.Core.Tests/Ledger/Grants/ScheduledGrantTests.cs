@@ -87,6 +87,14 @@ public sealed class ScheduledGrantTests : IDisposable
     }
 
     [Fact]
+    public void During_a_backlog_a_change_gives_it_first()
+    {
+        _shard.Next(10, expire: false);
+
+        Assert.Equal("Given A 30, Lapsed A 30", Did(End("A")));
+    }
+
+    [Fact]
     public void Requests_that_could_not_be_posted_rightly_are_refused()
     {
         _shard.Have(Hold("estimate", 5));
