@@ -118,6 +118,30 @@ public sealed class ScheduledGrantTests : IDisposable
     }
 
     [Fact]
+    public void No_refund_may_take_the_room_that_its_lapse_needs()
+    {
+        var fill = Make.Post("fill", Make.Move("bob", "promo", UInt128.MaxValue - 39)) with { PastOverdraft = true };
+        _shard.Have(Give("spent", 10, until: 100), Pay("order", 10), fill);
+
+        Assert.Equal(RefusalCode.Overflow, _shard.Refusal(Refund("back", "order")));
+        Assert.Equal("Returned spent 9", Did(Refund("back", "order", 9)));
+    }
+
+    [Fact]
+    public void It_counts_towards_the_grants_of_its_holder()
+    {
+        Assert.Equal(RefusalCode.LimitReached, _shard.Refusal(Several(Grant.MaxGrantsPerAccount)));
+        _shard.Have(Several(Grant.MaxGrantsPerAccount - 1));
+        Assert.Equal(RefusalCode.LimitReached, _shard.Refusal(Give("now", 1, until: 100)));
+
+        static SubmitTransaction Several(int count) => Make.Post("many", [.. Enumerable.Repeat(Make.Move("promo", "ada", 1), count)]) with
+        {
+            Pending = At(10),
+            Expiries = [.. Enumerable.Range(0, count).Select(i => new TransferExpiry(i, Make.At(100 + i)))],
+        };
+    }
+
+    [Fact]
     public void A_state_gives_it_after_a_restart_from_its_snapshot()
     {
         var restored = SnapshotCodec.Decode(SnapshotCodec.Encode(_shard.State));

@@ -336,9 +336,8 @@ internal readonly struct GrantRules(BlockOverlay block)
         }
 
         // An earlier transfer of the transaction may have given the same grant.
-        var held = Grants.StagedOf(transfer.Credit);
-        var grant = held.At(Grant.Of(given)) ?? Grant.Of(given);
-        if (grant.IsSpent && held.Count >= Grant.MaxGrantsPerAccount)
+        var grant = Grants.StagedOf(transfer.Credit).At(Grant.Of(given)) ?? Grant.Of(given);
+        if (grant.IsSpent && block.ScheduledGrantRules.CountGrantsOf(transfer.Credit, entry) >= Grant.MaxGrantsPerAccount)
         {
             return GrantRefusals.TooManyGrants(transfer.Credit);
         }
@@ -397,7 +396,8 @@ internal readonly struct GrantRules(BlockOverlay block)
             // The giver need not be an account of the refund.
             var giver = block.Existing(change.Giver);
             var held = block.HeldOf(change.Giver).Credits;
-            var room = UInt128.MaxValue - giver.Totals.CreditsPosted.Value - giver.Totals.CreditsPending.Value - Grants.GivenBy(giver.Id);
+            var lapses = block.ScheduledGrantRules.AddRoomFor(new AccountSide(giver.Id, IsDebit: false), Grants.GivenBy(giver.Id), null);
+            var room = UInt128.MaxValue - giver.Totals.CreditsPosted.Value - giver.Totals.CreditsPending.Value - lapses.Value;
             if (giver.Status == AccountStatus.Closed)
             {
                 return GrantRefusals.GiverClosed(change);

@@ -34,7 +34,7 @@ internal readonly struct ScheduledGrantRules(BlockOverlay block)
         }
 
         var holder = entry.Transfers[gift.Transfer].Credit;
-        if (Grants.StagedOf(holder).Count + Promised.Of(new AccountSide(holder, IsDebit: true)).Count >= Grant.MaxGrantsPerAccount)
+        if (CountGrantsOf(holder, entry) >= Grant.MaxGrantsPerAccount)
         {
             return GrantRefusals.TooManyGrants(holder);
         }
@@ -55,6 +55,18 @@ internal readonly struct ScheduledGrantRules(BlockOverlay block)
                 Grants.Stage(holder, grant, gift with { Amount = amount });
             }
         }
+    }
+
+    /// <summary>Counts the present and the scheduled grants of an account, with those that the staged entry has so far.</summary>
+    public int CountGrantsOf(AccountId holder, TransactionEntry entry)
+    {
+        var count = Grants.StagedOf(holder).Count + Promised.Of(new AccountSide(holder, IsDebit: true)).Count;
+        foreach (ref readonly var gift in IsMadeBy(entry) ? Grants.Changes : [])
+        {
+            count += entry.Transfers[gift.Transfer].Credit == holder ? 1 : 0;
+        }
+
+        return count;
     }
 
     /// <summary>Adds the room that the lapses of scheduled grants need on a side of an account, with those of the staged entry.</summary>
