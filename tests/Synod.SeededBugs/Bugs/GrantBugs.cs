@@ -70,7 +70,7 @@ internal static class GrantBugs
             new SourceEdit(Decider, "var change in byTransfer[i]", "var change in byTransfer[i].Reverse()")),
         Of(
             "posting-skips-the-draw", "A plain payment in columns takes the fast path, and draws nothing.",
-            new SourceEdit($"{Draft}.InvolvesGrants", "Overlay.Grants.Of(transfer.Debit).Count > 0 ||", "")),
+            new SourceEdit($"{Draft}.InvolvesGrants", "MayDraw(transfer.Debit) ||", "")),
         Of(
             "step-skips-the-draw", "A plain payment to another shard is decided from its bytes, and draws nothing.",
             new SourceEdit(Draft, "|| DebitsGrants(steps.Transactions, number)", "")),
