@@ -48,7 +48,7 @@ internal static class BookkeepingBugs
             Checker = VotesNeverGoBack,
             MaxSeeds = 500,
             Harm = "A change of metadata during its erasure copies the pairs into a version that the erasure does not know of.",
-            Edits = [new("Synod.Engine.ShardEraser", "if (owner.Transaction is null)", "if (erased.Count > 0)")],
+            Edits = [new("Synod.Engine.ShardEraser", "entry < end", "entry < end && erased.Count == 0")],
         },
         new()
         {
