@@ -65,7 +65,9 @@ const DIALOGS = [
   {
     press: 'Edit limits', at: `accounts/${ADA}`,
     fields: { Daily: '40', Weekly: '90', Monthly: '300', 'Warn at': ['80 50%', '60', '70'], 'Week begins': 'Sunday', 'Month begins': '31' },
-    shows: ['none 40.00 EUR, warns at 50% and 80%', 'none 90.00 EUR, from Sunday, warns at 60%', 'none 300.00 EUR, from day 31, warns at 70%'],
+    shows: [
+      'none 40.00 EUR, warns at 50% and 80%', 'none 90.00 EUR, from Sunday, warns at 60%', 'none 300.00 EUR, from day 31, warns at 70%',
+    ],
     read: get(`/accounts/${ADA}`),
     has: {
       debitLimits: [
