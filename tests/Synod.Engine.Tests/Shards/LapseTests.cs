@@ -128,6 +128,21 @@ public class LapseTests
     }
 
     [Fact]
+    public async Task A_scheduled_grant_does_not_let_a_batch_charge_a_lapsed_refund_again()
+    {
+        await using var machine = new Machine();
+        var server = await StartWithPaidJobAsync(machine, minutesLater: 2);
+        Command[] batch = [Reversal, GiveInAMinute(machine, Timestamp.Max), Replacement];
+
+        var results = await server.SubmitBatchAsync(Bank, batch, atomic: true, preview: false, default);
+        await Simulated.RunUntilIdleAsync();
+
+        var why = Assert.IsType<CommandResult.Refused>(results[0]).Why;
+        Assert.Equal((RefusalCode.AgainstGrant, 2), (why.Code, why.Item));
+        Assert.Equal("100", await server.BalanceAsync("a"));
+    }
+
+    [Fact]
     public async Task A_refund_to_an_expired_grant_is_in_no_balance_of_its_preview_or_of_the_events()
     {
         await using var machine = new Machine();
@@ -168,6 +183,20 @@ public class LapseTests
         Assert.Equal(["100 102 102", expected[^1]], await ReadBalancesAsync(server, crosses: 101, EventKinds.Posted));
     }
 
+    [Fact]
+    public async Task A_scheduled_grant_that_has_expired_before_it_is_given_is_available_in_no_event()
+    {
+        await using var machine = new Machine();
+        var server = await machine.StartWithBankAsync();
+        var expiry = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(2));
+        await server.SubmitAsync(Bank, [Pay("top-up", "world", "a", 100), GiveInAMinute(machine, expiry)], default);
+
+        machine.Time.Advance(TimeSpan.FromMinutes(3));
+        await Simulated.RunUntilIdleAsync();
+
+        Assert.Equal(["100 101 100", "101 100 100"], (await ReadBalancesAsync(server, crosses: null))[^2..]);
+    }
+
     // The balance before each event of the account, the one after it, and the available amount.
     private static async Task<string[]> ReadBalancesAsync(LocalLedgers server, int? crosses, EventKinds kinds = EventKinds.All)
     {
@@ -186,6 +215,9 @@ public class LapseTests
         machine.Time.Advance(TimeSpan.FromMinutes(minutesLater));
         return server;
     }
+
+    private static SubmitTransaction GiveInAMinute(Machine machine, Timestamp expiry) =>
+        Give("ahead", "a", expiry) with { Pending = new PendingTerms { PostAt = Timestamp.From(machine.Time.GetUtcNow().AddMinutes(1)) } };
 
     private static SubmitTransaction Give(string id, string to, Timestamp expiry) =>
         Pay(id, "world", to, 1) with { Expiries = [new(0, expiry)] };

@@ -54,6 +54,14 @@ public sealed class ScheduledGrantTests : IDisposable
         Assert.Equal("Given A 30, Lapsed A 30", Changes(_shard.Next(25)));
 
     [Fact]
+    public void During_a_backlog_the_older_grants_of_its_holder_lapse_before_it()
+    {
+        _shard.Have(Give("old", 8, until: 5), Hold("job", 5)).Next(25, expire: false);
+
+        Assert.Equal("Lapsed old 3, Given A 30, Lapsed A 30", Did(Pay("late", 1)));
+    }
+
+    [Fact]
     public void Its_transfers_take_only_permanent_money()
     {
         _shard.Next(10);
@@ -79,6 +87,14 @@ public sealed class ScheduledGrantTests : IDisposable
     }
 
     [Fact]
+    public void During_a_backlog_a_change_gives_it_first()
+    {
+        _shard.Next(10, expire: false);
+
+        Assert.Equal("Given A 30, Lapsed A 30", Did(End("A")));
+    }
+
+    [Fact]
     public void Requests_that_could_not_be_posted_rightly_are_refused()
     {
         _shard.Have(Hold("estimate", 5));
@@ -99,6 +115,30 @@ public sealed class ScheduledGrantTests : IDisposable
         Assert.Equal(RefusalCode.Overflow, _shard.Refusal(all));
         _shard.Have(Make.VoidIt("A"), all);
         Assert.Equal(RefusalCode.Overflow, _shard.Refusal(Ahead("B", 30)));
+    }
+
+    [Fact]
+    public void No_refund_may_take_the_room_that_its_lapse_needs()
+    {
+        var fill = Make.Post("fill", Make.Move("bob", "promo", UInt128.MaxValue - 39)) with { PastOverdraft = true };
+        _shard.Have(Give("spent", 10, until: 100), Pay("order", 10), fill);
+
+        Assert.Equal(RefusalCode.Overflow, _shard.Refusal(Refund("back", "order")));
+        Assert.Equal("Returned spent 9", Did(Refund("back", "order", 9)));
+    }
+
+    [Fact]
+    public void It_counts_towards_the_grants_of_its_holder()
+    {
+        Assert.Equal(RefusalCode.LimitReached, _shard.Refusal(Several(Grant.MaxGrantsPerAccount)));
+        _shard.Have(Several(Grant.MaxGrantsPerAccount - 1));
+        Assert.Equal(RefusalCode.LimitReached, _shard.Refusal(Give("now", 1, until: 100)));
+
+        static SubmitTransaction Several(int count) => Make.Post("many", [.. Enumerable.Repeat(Make.Move("promo", "ada", 1), count)]) with
+        {
+            Pending = At(10),
+            Expiries = [.. Enumerable.Range(0, count).Select(i => new TransferExpiry(i, Make.At(100 + i)))],
+        };
     }
 
     [Fact]
