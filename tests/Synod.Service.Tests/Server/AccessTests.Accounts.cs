@@ -233,6 +233,7 @@ public sealed partial class AccessTests
         [
             "accounts/till/proof", "accounts/sellers:1/statement", "transactions/split/receipt", "events?prefix=s",
             "events?prefix=sellers:&kind=metadata-changed", "accounts/till/receipt", "events?crosses=1", "accounts?text=till",
+            "accounts/sellers:1/statement/files", "accounts/sellers:1/statement/files?period=2026-01",
         ];
         foreach (var path in closed)
         {
