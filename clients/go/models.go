@@ -33,10 +33,10 @@ type Grant struct {
 	// When its unspent part lapses.
 	ExpiresAt time.Time `json:"expiresAt"`
 
-	// The amount that payments can still draw.
+	// The unspent amount that no pending transaction needs.
 	Left Amount `json:"left"`
 
-	// The amount that pending transactions have drawn.
+	// The amount that pending transactions would draw if they were posted in full now.
 	Reserved Amount `json:"reserved"`
 
 	// The expiry that it was given with; omitted unless that differs from the present one.
@@ -60,8 +60,11 @@ type DebitLimitUsage struct {
 	// The first day of each period, as a day of the week or of the month; omitted for 1.
 	StartDay int `json:"startDay,omitzero"`
 
-	// The used share at which the ledger warns; omitted for no warning.
+	// The posted share at which the ledger warns; omitted for none, or for several.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// The posted shares at which the ledger warns, in rising order; omitted unless there are several.
+	WarnAtPercents []int `json:"warnAtPercents,omitzero"`
 
 	// An amount that adds to the limit until the present period ends.
 	Extra *Amount `json:"extra,omitzero"`
@@ -279,14 +282,23 @@ type AccountDebitLimit struct {
 	// The first day of each period, as a day of the week or of the month; omitted for 1.
 	StartDay int `json:"startDay,omitzero"`
 
-	// The used share at which the ledger warns; omitted for no warning.
+	// The posted share at which the ledger warns; omitted for none, or for several.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// The posted shares at which the ledger warns, in rising order; omitted unless there are several.
+	WarnAtPercents []int `json:"warnAtPercents,omitzero"`
 
 	// An amount that adds to the limit until the present period ends.
 	Extra Amount `json:"extra"`
 
 	// The most that may still be debited in the present period.
 	Left Amount `json:"left"`
+
+	// In a warning after a posting: the highest share to warn at that the posted debits have reached. Otherwise omitted.
+	ReachedPercent int `json:"reachedPercent,omitzero"`
+
+	// True in a warning that the limit has refused a transaction. Otherwise omitted.
+	HasRefused bool `json:"hasRefused,omitzero"`
 }
 
 // ItemProblem: A problem of one item of a request.
@@ -340,7 +352,7 @@ type GrantChange struct {
 	// The amount, in minor units.
 	Amount Amount `json:"amount"`
 
-	// True for the draw of a pending transaction, which its posting reports again. Otherwise omitted.
+	// True for the change of a pending transaction, which its posting reports again. Otherwise omitted.
 	Pending bool `json:"pending,omitzero"`
 }
 
@@ -414,8 +426,12 @@ type DebitLimit struct {
 	// last day.
 	StartDay *int `json:"startDay,omitzero"`
 
-	// The used share, 1 to 100, at which the ledger warns; omitted for no warning.
+	// The posted share, 1 to 100, at which the ledger warns; omitted for none, or for several.
 	WarnAtPercent int `json:"warnAtPercent,omitzero"`
+
+	// Up to 10 such shares, in place of one. Responses have them in rising order, and only if there are several. Omitted if there
+	// is none.
+	WarnAtPercents []int `json:"warnAtPercents,omitzero"`
 
 	// Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
 	// omitted in responses.
@@ -690,10 +706,10 @@ type GrantSummary struct {
 	// When its unspent part lapses.
 	ExpiresAt time.Time `json:"expiresAt"`
 
-	// The amount that payments can still draw.
+	// The unspent amount that no pending transaction needs.
 	Left Amount `json:"left"`
 
-	// The amount that pending transactions have drawn.
+	// The amount that pending transactions would draw if they were posted in full now.
 	Reserved Amount `json:"reserved"`
 
 	// The expiry that it was given with; omitted unless that differs from the present one.
@@ -956,6 +972,11 @@ type Problem struct {
 
 	// A debit limit with its use and its account, as a refusal or a warning reports it.
 	DebitLimit *AccountDebitLimit `json:"debitLimit,omitzero"`
+}
+
+// Results: The outcome of each item, in the order of the request.
+type Results struct {
+	Results []ItemResult `json:"results"`
 }
 
 // StatementLine: One line of an account's statement. The four amounts are the entry's changes of the four totals.
@@ -1448,6 +1469,9 @@ type TransactionRequest struct {
 
 	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.
 	PastLimits bool `json:"pastLimits,omitzero"`
+
+	// True if each grant first settles its holder's debt. That part becomes a transfer of permanent money. It needs write.
+	SettlesDebt bool `json:"settlesDebt,omitzero"`
 }
 
 // WebhookRequest: A webhook to create.
@@ -1559,6 +1583,60 @@ type GrantExpiryRequest struct {
 
 	// Only the grants to this account. Default: all.
 	Account *string `json:"account,omitzero"`
+}
+
+// SettleRequest: The real price of a pending transaction.
+type SettleRequest struct {
+	// The whole price, with earlier captures: the amount of each transfer of a chain, or the total. 0 voids.
+	Price *Amount `json:"price,omitzero"`
+
+	// Instead of a price: the whole amount of each transfer, with earlier captures.
+	Amounts []Amount `json:"amounts,omitzero"`
+
+	// True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft.
+	WorkIsDone bool `json:"workIsDone,omitzero"`
+
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
+	EffectiveAt When `json:"effectiveAt,omitzero"`
+}
+
+// CorrectedTransfer: An amount that the order should have charged.
+type CorrectedTransfer struct {
+	// The account to debit.
+	Debit string `json:"debit"`
+
+	// The account to credit.
+	Credit string `json:"credit"`
+
+	// Minor units, at least 1.
+	Amount Amount `json:"amount"`
+}
+
+// CorrectRequest: What an order should have charged.
+type CorrectRequest struct {
+	// The correct transfers of the whole order, without deducting its refunds.
+	Transfers []CorrectedTransfer `json:"transfers"`
+
+	// How many correcting transactions the client has seen: if the order has another number, this is refused.
+	Revision *int `json:"revision,omitzero"`
+
+	// The metadata of the new transactions, such as a reason.
+	Metadata map[string]string `json:"metadata,omitzero"`
+
+	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
+	EffectiveAt When `json:"effectiveAt,omitzero"`
+
+	// True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt.
+	PastOverdraft bool `json:"pastOverdraft,omitzero"`
+
+	// True if frozen accounts count as open for this transaction. They stay frozen.
+	PastFreeze bool `json:"pastFreeze,omitzero"`
+
+	// True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write.
+	PastLimits bool `json:"pastLimits,omitzero"`
+
+	// True to get the outcome without changing anything.
+	Preview bool `json:"preview,omitzero"`
 }
 
 // AccountFilter: The query parameters of the operation GetAccounts.

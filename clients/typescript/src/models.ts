@@ -108,9 +108,9 @@ export interface Grant {
   transaction: string;
   /** When its unspent part lapses. */
   expiresAt: Time;
-  /** The amount that payments can still draw. */
+  /** The unspent amount that no pending transaction needs. */
   left: bigint;
-  /** The amount that pending transactions have drawn. */
+  /** The amount that pending transactions would draw if they were posted in full now. */
   reserved: bigint;
   /** The expiry that it was given with; omitted unless that differs from the present one. */
   originalExpiresAt?: Time | null;
@@ -128,8 +128,10 @@ export interface DebitLimitUsage {
   resetsAt: Time;
   /** The first day of each period, as a day of the week or of the month; omitted for 1. */
   startDay?: number | null;
-  /** The used share at which the ledger warns; omitted for no warning. */
+  /** The posted share at which the ledger warns; omitted for none, or for several. */
   warnAtPercent?: number | null;
+  /** The posted shares at which the ledger warns, in rising order; omitted unless there are several. */
+  warnAtPercents?: number[] | null;
   /** An amount that adds to the limit until the present period ends. */
   extra?: bigint;
   /** The most that may still be debited in the present period. */
@@ -288,12 +290,18 @@ export interface AccountDebitLimit {
   resetsAt: Time;
   /** The first day of each period, as a day of the week or of the month; omitted for 1. */
   startDay?: number | null;
-  /** The used share at which the ledger warns; omitted for no warning. */
+  /** The posted share at which the ledger warns; omitted for none, or for several. */
   warnAtPercent?: number | null;
+  /** The posted shares at which the ledger warns, in rising order; omitted unless there are several. */
+  warnAtPercents?: number[] | null;
   /** An amount that adds to the limit until the present period ends. */
   extra: bigint;
   /** The most that may still be debited in the present period. */
   left: bigint;
+  /** In a warning after a posting: the highest share to warn at that the posted debits have reached. Otherwise omitted. */
+  reachedPercent?: number | null;
+  /** True in a warning that the limit has refused a transaction. Otherwise omitted. */
+  hasRefused?: boolean;
 }
 
 /** A problem of one item of a request. */
@@ -343,7 +351,7 @@ export interface GrantChange {
   expiresAt: Time;
   /** The amount, in minor units. */
   amount: bigint;
-  /** True for the draw of a pending transaction, which its posting reports again. Otherwise omitted. */
+  /** True for the change of a pending transaction, which its posting reports again. Otherwise omitted. */
   pending?: boolean | null;
 }
 
@@ -400,8 +408,11 @@ export interface DebitLimit {
   /** The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
    * last day. */
   startDay?: number | null;
-  /** The used share, 1 to 100, at which the ledger warns; omitted for no warning. */
+  /** The posted share, 1 to 100, at which the ledger warns; omitted for none, or for several. */
   warnAtPercent?: number | null;
+  /** Up to 10 such shares, in place of one. Responses have them in rising order, and only if there are several. Omitted if there
+   * is none. */
+  warnAtPercents?: number[] | null;
   /** Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
    * omitted in responses. */
   capsIncoming?: boolean;
@@ -610,9 +621,9 @@ export interface GrantSummary {
   transaction: string;
   /** When its unspent part lapses. */
   expiresAt: Time;
-  /** The amount that payments can still draw. */
+  /** The unspent amount that no pending transaction needs. */
   left: bigint;
-  /** The amount that pending transactions have drawn. */
+  /** The amount that pending transactions would draw if they were posted in full now. */
   reserved: bigint;
   /** The expiry that it was given with; omitted unless that differs from the present one. */
   originalExpiresAt?: Time | null;
@@ -811,6 +822,11 @@ export interface Problem {
   missingAcceptors?: number[] | null;
   /** A debit limit with its use and its account, as a refusal or a warning reports it. */
   debitLimit?: AccountDebitLimit;
+}
+
+/** The outcome of each item, in the order of the request. */
+export interface Results {
+  results: ItemResult[];
 }
 
 /** One line of an account's statement. The four amounts are the entry's changes of the four totals. */
@@ -1186,6 +1202,8 @@ export interface TransactionRequest {
   ifRemaining?: readonly bigint[] | null;
   /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
   pastLimits?: boolean | null;
+  /** True if each grant first settles its holder's debt. That part becomes a transfer of permanent money. It needs write. */
+  settlesDebt?: boolean | null;
 }
 
 /** A webhook to create. */
@@ -1269,6 +1287,48 @@ export interface GrantExpiryRequest {
   expiresAt: When;
   /** Only the grants to this account. Default: all. */
   account?: string;
+}
+
+/** The real price of a pending transaction. */
+export interface SettleRequest {
+  /** The whole price, with earlier captures: the amount of each transfer of a chain, or the total. 0 voids. */
+  price?: bigint | null;
+  /** Instead of a price: the whole amount of each transfer, with earlier captures. */
+  amounts?: readonly bigint[] | null;
+  /** True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft. */
+  workIsDone?: boolean | null;
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
+  effectiveAt?: When | null;
+}
+
+/** An amount that the order should have charged. */
+export interface CorrectedTransfer {
+  /** The account to debit. */
+  debit: string;
+  /** The account to credit. */
+  credit: string;
+  /** Minor units, at least 1. */
+  amount: bigint;
+}
+
+/** What an order should have charged. */
+export interface CorrectRequest {
+  /** The correct transfers of the whole order, without deducting its refunds. */
+  transfers: readonly CorrectedTransfer[];
+  /** How many correcting transactions the client has seen: if the order has another number, this is refused. */
+  revision?: number | null;
+  /** The metadata of the new transactions, such as a reason. */
+  metadata?: Record<string, string> | null;
+  /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
+  effectiveAt?: When | null;
+  /** True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt. */
+  pastOverdraft?: boolean | null;
+  /** True if frozen accounts count as open for this transaction. They stay frozen. */
+  pastFreeze?: boolean | null;
+  /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
+  pastLimits?: boolean | null;
+  /** True to get the outcome without changing anything. */
+  preview?: boolean | null;
 }
 
 /** The query parameters of the operation GetAccounts. */

@@ -23,6 +23,7 @@ export interface Answers {
   LedgerDetails: api.LedgerDetails;
   MetadataVersions: api.MetadataVersions;
   Problem: api.Problem;
+  Results: api.Results;
   StatementPage: api.StatementPage;
   Transaction: api.Transaction;
   TransactionPage: api.TransactionPage;
@@ -81,6 +82,7 @@ export const shapes: Record<string, { needs?: string; converts: Record<string, s
   MetadataVersion: { needs: 'revision', converts: { by: 'Author' } },
   MetadataVersions: { needs: 'versions', converts: { versions: 'MetadataVersion' } },
   Problem: { needs: 'type', converts: { errors: 'InputError', remaining: 'amount', debitLimit: 'AccountDebitLimit' } },
+  Results: { needs: 'results', converts: { results: 'ItemResult' } },
   StatementLine: { needs: 'index', converts: { debitPosted: 'amount', creditPosted: 'amount', debitPending: 'amount', creditPending: 'amount', balance: 'amount' } },
   StatementPage: { needs: 'account', converts: { entries: 'StatementLine', seen: 'Seen', opening: 'amount', debits: 'amount', credits: 'amount', closing: 'amount' } },
   Resolution: { needs: 'kind', converts: { transfers: 'Transfer', grantChanges: 'GrantChange' } },

@@ -226,7 +226,7 @@ class Grants:
         route, change = self._route.at(transaction), api.GrantExpiryRequest(expires_at=expires_at, **options)
         if expires_at == "now":
             return route.change("PATCH", api.GrantExpiry, change)
-        return route.change_at_most_once(api.GrantExpiry, change)
+        return route.change_at_most_once("PATCH", api.GrantExpiry, change)
 
 
 class Transactions:
@@ -267,6 +267,25 @@ class Transactions:
     def void(self, reservation: str) -> api.Transaction:
         """Releases a reservation."""
         return self._route.at(reservation, "void").create("POST", api.Transaction)
+
+    def settle(self, reservation: str, **settlement: Unpack[api.SettleOptions]) -> api.Transaction:
+        """Ends a reservation at its real `price`, which may be higher, and also after its timeout.
+
+        Returns the transaction that has ended it. A repeat with the same price is harmless.
+        """
+        return self._route.at(reservation, "settle").create("POST", api.Transaction, api.SettleRequest(**settlement))
+
+    def correct(
+        self, order: str, transfers: Iterable[api.CorrectedTransfer], **options: Unpack[api.CorrectOptions]
+    ) -> builtins.list[api.ItemResult]:
+        """Changes what an order has charged, by moving only the difference. Returns a result for each new transaction.
+
+        Without a `revision` it could undo a later correction, so it is not sent again after an attempt that may have happened.
+        """
+        route, request = self._route.at(order, "correct"), api.CorrectRequest(transfers=list(transfers), **options)
+        if request.preview or request.revision is not None:
+            return (route.change("POST", api.Results, request)).results
+        return (route.change_at_most_once("POST", api.Results, request)).results
 
     def reverse(self, original: str, *, id: str, **options: Unpack[api.ReverseOptions]) -> api.Transaction:
         """Refunds a posted transaction or a part of it, and returns the refund."""

@@ -173,9 +173,9 @@ class Route:
         attempt = self.send(method, body)
         return decode(model, attempt.body)
 
-    def change_at_most_once(self, model: type[T], body: object) -> T:
+    def change_at_most_once(self, method: str, model: type[T], body: object) -> T:
         """Sends a change that could undo a later one, and so is not sent again after an attempt that may have happened."""
-        attempt = self.transport.send("PATCH", self.path, encode(body), is_write=True, is_at_most_once=True)
+        attempt = self.transport.send(method, self.path, encode(body), is_write=True, is_at_most_once=True)
         return decode(model, attempt.body)
 
     def change_newest(self, model: type[R], body_of: Callable[[int], object], stale: type[Refused]) -> R:

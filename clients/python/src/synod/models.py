@@ -38,6 +38,9 @@ __all__ = [
     "ChartOptions",
     "ChartRequest",
     "ChartRule",
+    "CorrectOptions",
+    "CorrectRequest",
+    "CorrectedTransfer",
     "DebitLimit",
     "DebitLimitUsage",
     "EntryFilter",
@@ -94,10 +97,13 @@ __all__ = [
     "ProofQuery",
     "ReceiptQuery",
     "Resolution",
+    "Results",
     "ReverseItem",
     "ReverseOptions",
     "ReverseRequest",
     "Seen",
+    "SettleOptions",
+    "SettleRequest",
     "Side",
     "StatementFileQuery",
     "StatementLine",
@@ -151,9 +157,9 @@ class Grant:
     expires_at: datetime
     """When its unspent part lapses."""
     left: Amount
-    """The amount that payments can still draw."""
+    """The unspent amount that no pending transaction needs."""
     reserved: Amount
-    """The amount that pending transactions have drawn."""
+    """The amount that pending transactions would draw if they were posted in full now."""
     original_expires_at: datetime | None = None
     """The expiry that it was given with; omitted unless that differs from the present one."""
 
@@ -173,7 +179,9 @@ class DebitLimitUsage:
     start_day: int | None = None
     """The first day of each period, as a day of the week or of the month; omitted for 1."""
     warn_at_percent: int | None = None
-    """The used share at which the ledger warns; omitted for no warning."""
+    """The posted share at which the ledger warns; omitted for none, or for several."""
+    warn_at_percents: list[int] | None = None
+    """The posted shares at which the ledger warns, in rising order; omitted unless there are several."""
     extra: Amount = 0
     """An amount that adds to the limit until the present period ends."""
     left: Amount | None = field(default=None, compare=False)
@@ -354,11 +362,17 @@ class AccountDebitLimit:
     start_day: int | None = None
     """The first day of each period, as a day of the week or of the month; omitted for 1."""
     warn_at_percent: int | None = None
-    """The used share at which the ledger warns; omitted for no warning."""
+    """The posted share at which the ledger warns; omitted for none, or for several."""
+    warn_at_percents: list[int] | None = None
+    """The posted shares at which the ledger warns, in rising order; omitted unless there are several."""
     extra: Amount
     """An amount that adds to the limit until the present period ends."""
     left: Amount
     """The most that may still be debited in the present period."""
+    reached_percent: int | None = None
+    """In a warning after a posting: the highest share to warn at that the posted debits have reached. Otherwise omitted."""
+    has_refused: bool | None = None
+    """True in a warning that the limit has refused a transaction. Otherwise omitted."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -417,7 +431,7 @@ class GrantChange:
     amount: Amount
     """The amount, in minor units."""
     pending: bool | None = None
-    """True for the draw of a pending transaction, which its posting reports again. Otherwise omitted."""
+    """True for the change of a pending transaction, which its posting reports again. Otherwise omitted."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -482,7 +496,10 @@ class DebitLimit:
     """The first day of each period: 1 (Monday) to 7 for a week, and 1 to 31 for a month; omitted for 1. A shorter month uses its
     last day."""
     warn_at_percent: int | None = None
-    """The used share, 1 to 100, at which the ledger warns; omitted for no warning."""
+    """The posted share, 1 to 100, at which the ledger warns; omitted for none, or for several."""
+    warn_at_percents: list[int] | None = None
+    """Up to 10 such shares, in place of one. Responses have them in rising order, and only if there are several. Omitted if there
+    is none."""
     caps_incoming: bool | None = None
     """Confirms a new limit of an account with the normal side debit, where it caps what comes in. It is not stored, so it is
     omitted in responses."""
@@ -721,9 +738,9 @@ class GrantSummary:
     expires_at: datetime
     """When its unspent part lapses."""
     left: Amount
-    """The amount that payments can still draw."""
+    """The unspent amount that no pending transaction needs."""
     reserved: Amount
-    """The amount that pending transactions have drawn."""
+    """The amount that pending transactions would draw if they were posted in full now."""
     original_expires_at: datetime | None = None
     """The expiry that it was given with; omitted unless that differs from the present one."""
 
@@ -950,6 +967,13 @@ class Problem:
     """With key-not-found or key-conflict for the erasure of a name: the acceptors that may still have it."""
     debit_limit: AccountDebitLimit | None = None
     """A debit limit with its use and its account, as a refusal or a warning reports it."""
+
+
+@dataclass(kw_only=True, slots=True)
+class Results:
+    """The outcome of each item, in the order of the request."""
+
+    results: list[ItemResult]
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1472,6 +1496,8 @@ class TransactionRequest:
     """With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses."""
     past_limits: bool | None = None
     """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
+    settles_debt: bool | None = None
+    """True if each grant first settles its holder's debt. That part becomes a transfer of permanent money. It needs write."""
 
 
 class TransactionOptions(TypedDict, total=False):
@@ -1499,6 +1525,8 @@ class TransactionOptions(TypedDict, total=False):
     """With replaces: that transaction's remaining, as you have read it. Default: its first amounts, so a capture refuses."""
     past_limits: bool | None
     """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
+    settles_debt: bool | None
+    """True if each grant first settles its holder's debt. That part becomes a transfer of permanent money. It needs write."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1624,6 +1652,86 @@ class GrantExpiryOptions(TypedDict, total=False):
 
     account: str
     """Only the grants to this account. Default: all."""
+
+
+@dataclass(kw_only=True, slots=True)
+class SettleRequest:
+    """The real price of a pending transaction."""
+
+    price: Amount | None = None
+    """The whole price, with earlier captures: the amount of each transfer of a chain, or the total. 0 voids."""
+    amounts: Sequence[Amount] | None = None
+    """Instead of a price: the whole amount of each transfer, with earlier captures."""
+    work_is_done: bool | None = None
+    """True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft."""
+    effective_at: When | None = None
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+
+
+class SettleOptions(TypedDict, total=False):
+    """The optional fields of `SettleRequest`, as keyword arguments."""
+
+    price: Amount | None
+    """The whole price, with earlier captures: the amount of each transfer of a chain, or the total. 0 voids."""
+    amounts: Sequence[Amount] | None
+    """Instead of a price: the whole amount of each transfer, with earlier captures."""
+    work_is_done: bool | None
+    """True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft."""
+    effective_at: When | None
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+
+
+@dataclass(kw_only=True, slots=True)
+class CorrectedTransfer:
+    """An amount that the order should have charged."""
+
+    debit: str
+    """The account to debit."""
+    credit: str
+    """The account to credit."""
+    amount: Amount
+    """Minor units, at least 1."""
+
+
+@dataclass(kw_only=True, slots=True)
+class CorrectRequest:
+    """What an order should have charged."""
+
+    transfers: Sequence[CorrectedTransfer]
+    """The correct transfers of the whole order, without deducting its refunds."""
+    revision: int | None = None
+    """How many correcting transactions the client has seen: if the order has another number, this is refused."""
+    metadata: Mapping[str, str] | None = None
+    """The metadata of the new transactions, such as a reason."""
+    effective_at: When | None = None
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+    past_overdraft: bool | None = None
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
+    past_freeze: bool | None = None
+    """True if frozen accounts count as open for this transaction. They stay frozen."""
+    past_limits: bool | None = None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
+    preview: bool | None = None
+    """True to get the outcome without changing anything."""
+
+
+class CorrectOptions(TypedDict, total=False):
+    """The optional fields of `CorrectRequest`, as keyword arguments."""
+
+    revision: int | None
+    """How many correcting transactions the client has seen: if the order has another number, this is refused."""
+    metadata: Mapping[str, str] | None
+    """The metadata of the new transactions, such as a reason."""
+    effective_at: When | None
+    """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+    past_overdraft: bool | None
+    """True to post regardless of overdrafts. Past its overdraft, an account pays only from grants or while lowering its debt."""
+    past_freeze: bool | None
+    """True if frozen accounts count as open for this transaction. They stay frozen."""
+    past_limits: bool | None
+    """True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write."""
+    preview: bool | None
+    """True to get the outcome without changing anything."""
 
 
 class AccountFilter(TypedDict, total=False):
