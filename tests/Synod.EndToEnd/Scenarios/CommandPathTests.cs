@@ -15,7 +15,8 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
     private static readonly string[] OfTheLedger =
     [
         "ChangeSetting.", "SetChart.", "StateBalance.", "StateClosedBalance.", "CreateLedger.Members", "ReverseTransaction.IsRest",
-        "SubmitTransaction.CheckedLegs", "ChangeLedgerState.", "CreateLedger.MarksEventIds",
+        "SubmitTransaction.CheckedLegs", "ChangeLedgerState.", "CreateLedger.MarksEventIds", "PostPending.IfRemaining",
+        "VoidPending.IfRemaining",
     ];
 
     private static readonly LedgerName Ledger = LedgerName.Parse("paths");
@@ -100,6 +101,11 @@ public sealed class CommandPathTests(RecordedApplication application) : IClassFi
             if (sent is SubmitTransaction { IfRemaining: not null } conditional)
             {
                 sent = conditional with { Replaces = TransactionId.Parse("r") };
+            }
+
+            if (sent is SubmitTransaction { SettlesDebt: true } grant)
+            {
+                sent = grant with { Expiries = Values.OfType<ValueList<TransferExpiry>>().Single() };
             }
 
             if (sent is ChangeAccount { ThisPeriod: not null } ofPeriod)

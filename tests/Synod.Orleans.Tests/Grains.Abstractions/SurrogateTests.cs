@@ -167,6 +167,8 @@ public class SurrogateTests
         new DebitLimit(LimitPeriod.Month, new(7)), new DebitLimitUsage(LimitPeriod.Month, new(7), new(9), Noon),
         new DayBegun(new(5), Noon, Noon), new DebitLimit(LimitPeriod.Week, new(7)) { StartDay = 3, WarnAtPercent = 80 },
         new DebitLimitUsage(LimitPeriod.Week, new(7), new(9), Noon) { StartDay = 3, WarnAtPercent = 80, Extra = new(4) },
+        new DebitLimit(LimitPeriod.Day, new(7)) { WarnAtPercents = [50, 80] }, new DebitLimit(LimitPeriod.Day, Amount.Zero),
+        new DebitLimit(LimitPeriod.Week, new(7)) { WarnAtPercents = [50, 80] },
         new PeriodChange(LimitPeriod.Week, Noon) { Extra = new(4), Reset = true }, UsedLimit, new LimitWarned(Noon, UsedLimit),
         new LimitPeriodSet(new(5), Account.Id, LimitPeriod.Week, Noon, new(4), IsReset: true), new LimitsPassed(Noon, Id),
         new Refusal(RefusalCode.DebitLimitExceeded, "No.") { DebitLimit = UsedLimit },
@@ -212,6 +214,21 @@ public class SurrogateTests
         preview = Travelled(preview with { GrantChanges = [draw], Reserves = true, Lapses = [Listed] });
         Assert.Equal(Listed, Assert.Single(preview.Lapses!));
         Assert.Equal((draw, true), (Assert.Single(preview.GrantChanges!), preview.Reserves));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_grant_keeps_its_transfers_whether_or_not_it_settles_debt(bool settlesDebt, bool pastLimits)
+    {
+        var expiry = new TransferExpiry(0, Noon);
+
+        var grant = Travelled(
+            new SubmitTransaction(Id, Transfer) { Expiries = [expiry], SettlesDebt = settlesDebt, PastLimits = pastLimits });
+
+        Assert.Equal((Transfer, expiry), (Assert.Single(grant.Transfers), Assert.Single(grant.Expiries!)));
+        Assert.Equal((settlesDebt, pastLimits), (grant.SettlesDebt, grant.PastLimits));
     }
 
     [Fact]

@@ -34,12 +34,16 @@ internal record struct TransactionBatchSurrogate(byte[] Bytes);
 /// <param name="EffectiveAt">Null for the time of its block.</param>
 /// <param name="Total">Null for amounts, or all of it.</param>
 /// <param name="IfRemaining">Null unless a settlement sends it.</param>
+/// <param name="ConditionalId">With a condition, only this has the id, so that a silo without these fields refuses the command.</param>
 [GenerateSerializer, Immutable, Alias("synod.PostPending"), OmitDefaultMemberValues]
 internal record struct PostPendingSurrogate(
-    TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total, Amount[]? IfRemaining);
+    TransactionId Id, Amount[]? Amounts, Timestamp? EffectiveAt, Amount? Total, Amount[]? IfRemaining,
+    [property: MapperIgnore] TransactionId? ConditionalId);
 
+// ConditionalId is as in PostPendingSurrogate.
 [GenerateSerializer, Immutable, Alias("synod.VoidPending"), OmitDefaultMemberValues]
-internal record struct VoidPendingSurrogate(TransactionId Id, Amount[]? IfRemaining);
+internal record struct VoidPendingSurrogate(
+    TransactionId Id, Amount[]? IfRemaining, [property: MapperIgnore] TransactionId? ConditionalId);
 
 // With PastLimits, the amounts are read from AmountsPastLimits: grain state of 1.10 has them only there.
 [GenerateSerializer, Immutable, Alias("synod.ReverseTransaction")]
@@ -148,14 +152,28 @@ internal sealed partial class CommandConverters :
 
     public TransactionBatchSurrogate ConvertToSurrogate(in TransactionBatch value) => new(BulkTransactions.Encode(value));
 
-    public partial PostPending FromSurrogate(PostPendingSurrogate surrogate);
-    public partial PostPendingSurrogate ToSurrogate(PostPending value);
+    public PostPending FromSurrogate(PostPendingSurrogate surrogate) =>
+        Map(surrogate with { Id = surrogate.ConditionalId ?? surrogate.Id });
+
+    private partial PostPending Map(PostPendingSurrogate surrogate);
+
+    public PostPendingSurrogate ToSurrogate(PostPending value) =>
+        value.IfRemaining is null ? Map(value) : Map(value) with { Id = default, ConditionalId = value.Id };
+
+    private partial PostPendingSurrogate Map(PostPending value);
 
     public partial CapturePending FromSurrogate(CapturePendingSurrogate surrogate);
     public partial CapturePendingSurrogate ToSurrogate(CapturePending value);
 
-    public partial VoidPending FromSurrogate(VoidPendingSurrogate surrogate);
-    public partial VoidPendingSurrogate ToSurrogate(VoidPending value);
+    public VoidPending FromSurrogate(VoidPendingSurrogate surrogate) =>
+        Map(surrogate with { Id = surrogate.ConditionalId ?? surrogate.Id });
+
+    private partial VoidPending Map(VoidPendingSurrogate surrogate);
+
+    public VoidPendingSurrogate ToSurrogate(VoidPending value) =>
+        value.IfRemaining is null ? Map(value) : Map(value) with { Id = default, ConditionalId = value.Id };
+
+    private partial VoidPendingSurrogate Map(VoidPending value);
 
     public ReverseTransaction FromSurrogate(ReverseTransactionSurrogate surrogate) =>
         Map(surrogate.PastLimits ? surrogate with { Amounts = surrogate.AmountsPastLimits } : surrogate);

@@ -2,9 +2,11 @@ using Riok.Mapperly.Abstractions;
 
 namespace Synod.Grains.Surrogates;
 
-[GenerateSerializer, Immutable, Alias("synod.DebitLimit")]
+// With WarnAtPercents, only PerWithPercents has the period, so that a silo without these fields refuses the limit.
+[GenerateSerializer, Immutable, Alias("synod.DebitLimit"), OmitDefaultMemberValues]
 internal record struct DebitLimitSurrogate(
-    LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent, bool CapsIncoming, int[]? WarnAtPercents);
+    LimitPeriod Per, Amount Amount, int? StartDay, int? WarnAtPercent, bool CapsIncoming, int[]? WarnAtPercents,
+    [property: MapperIgnore] LimitPeriod? PerWithPercents);
 
 [GenerateSerializer, Immutable, Alias("synod.DebitLimitUsage")]
 internal record struct DebitLimitUsageSurrogate(
@@ -31,8 +33,15 @@ internal sealed partial class LimitConverters :
     IGeneratedConverter<AccountDebitLimit, AccountDebitLimitSurrogate>,
     IGeneratedConverter<PeriodChange, PeriodChangeSurrogate>
 {
-    public partial DebitLimit FromSurrogate(DebitLimitSurrogate surrogate);
-    public partial DebitLimitSurrogate ToSurrogate(DebitLimit value);
+    public DebitLimit FromSurrogate(DebitLimitSurrogate surrogate) =>
+        Map(surrogate with { Per = surrogate.PerWithPercents ?? surrogate.Per });
+
+    private partial DebitLimit Map(DebitLimitSurrogate surrogate);
+
+    public DebitLimitSurrogate ToSurrogate(DebitLimit value) =>
+        value.WarnAtPercents is null ? Map(value) : Map(value) with { Per = LimitPeriod.Unknown, PerWithPercents = value.Per };
+
+    private partial DebitLimitSurrogate Map(DebitLimit value);
 
     public partial DebitLimitUsage FromSurrogate(DebitLimitUsageSurrogate surrogate);
 
