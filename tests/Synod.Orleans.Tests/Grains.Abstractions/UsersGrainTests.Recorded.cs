@@ -7,19 +7,21 @@ namespace Synod.Grains.Tests;
 // that release stored it. A released file never changes.
 public sealed partial class UsersGrainTests
 {
-    private const string NewestRecording = "2.0";
+    private const string NewestRecording = "3.0";
 
+    private static readonly string[] Recordings = ["1.10", "2.0", NewestRecording];
     private static readonly Type[] OfSubscriptions = [typeof(SubscriptionPosition), typeof(PrefixWatchState), typeof(LedgerPosition)];
 
     // The samples have values for these, but no application has. Only the ledger set the first, and no grain returned the second.
     private static readonly string[] NeverStored = ["SubmitTransaction.Reserved", "EventPage.LedgerCreatedAt"];
 
+    public static TheoryData<string> RecordedVersions => [.. Recordings];
+
     private static IEnumerable<Type> Storable =>
         PublicTypes.Models.Concat(PublicTypes.ViewsAndTheirCases).Concat(PublicTypes.Exceptions).Concat(PublicTypes.Failures).Distinct();
 
     [Theory]
-    [InlineData("1.10")]
-    [InlineData(NewestRecording)]
+    [MemberData(nameof(RecordedVersions))]
     public void Recorded_grain_state_loads_with_all_that_it_contains(string version)
     {
         var stored = ReadRecording(version);
@@ -30,8 +32,7 @@ public sealed partial class UsersGrainTests
     }
 
     [Theory]
-    [InlineData("1.10")]
-    [InlineData(NewestRecording)]
+    [MemberData(nameof(RecordedVersions))]
     public void No_property_with_a_recorded_value_is_gone(string version)
     {
         var properties = ReadRecording(version).Values.SelectMany(StoredProperties).Distinct().ToArray();
@@ -69,7 +70,7 @@ public sealed partial class UsersGrainTests
     [Fact]
     public void Every_storable_type_is_recorded()
     {
-        var missing = Storable.Except(ReadRecording("1.10").Keys).Except(ReadRecording(NewestRecording).Keys).ToArray();
+        var missing = Storable.Except(Recordings.SelectMany(version => ReadRecording(version).Keys)).ToArray();
         if (Environment.GetEnvironmentVariable("UPDATE_GRAIN_STATE") == "1")
         {
             File.AppendAllText(PathOfRecording(NewestRecording), string.Concat(missing.Select(LineOf)));

@@ -1,6 +1,9 @@
+using System.Collections.ObjectModel;
 using Microsoft.Extensions.Hosting;
+using Newtonsoft.Json;
 using Orleans.Storage;
 using Synod.Orleans;
+using Synod.Runtime;
 
 namespace Synod.Grains.Tests;
 
@@ -23,8 +26,7 @@ public sealed partial class UsersGrainTests
     }
 
     [Theory]
-    [InlineData("1.10")]
-    [InlineData(NewestRecording)]
+    [MemberData(nameof(RecordedVersions))]
     public void Synods_storage_loads_recorded_grain_state_with_all_that_it_contains(string version)
     {
         using var silo = BuildBareSilo(out var state);
@@ -35,6 +37,22 @@ public sealed partial class UsersGrainTests
         Assert.All(stored.Keys.Intersect(OfSubscriptions), type => Assert.Equal(
             Invoke(nameof(Box<>.Save), type, hosts.State, Load(hosts.State, type, stored[type])),
             Invoke(nameof(Box<>.Save), type, hosts.State, Reload(state, type, Load(state, type, stored[type])!))));
+    }
+
+    // Newtonsoft.Json keeps an item's contract in that of its list. So each order has a class of lists that no other test uses.
+    [Fact]
+    public void Synods_storage_and_the_applications_own_JSON_do_not_affect_each_other()
+    {
+        using var silo = BuildBareSilo(out var state);
+        var account = (AccountView)Samples.Full(typeof(AccountView));
+        var storedLast = new PastAccounts(new Collection<AccountView?>([account]), []);
+        var storedFirst = new PastAccounts(new ReadOnlyCollection<AccountView?>([account]), []);
+
+        var json = JsonConvert.SerializeObject(storedLast);
+
+        Assert.Null(Fault(storedLast, () => Reload(state, typeof(PastAccounts), storedLast)));
+        Assert.Null(Fault(storedFirst, () => Reload(state, typeof(PastAccounts), storedFirst)));
+        Assert.Equal(json, JsonConvert.SerializeObject(storedFirst));
     }
 
     // The storage needs no AddSynodSerialization.

@@ -12,6 +12,10 @@ internal sealed partial class StateTypes
     // A view that shows a value which is further from its owner's fields counts as computed.
     private const int MaxOwnerDepth = 3;
 
+    // All serializers of the process have this one by default. Its contract of a list keeps that of the items from whichever serializer
+    // comes first, so using it would mix the application's form of Synod's types with the stored one.
+    private static readonly IContractResolver SharedResolver = new JsonSerializer().ContractResolver;
+
     private readonly ConcurrentDictionary<Type, StateShape> _shapes = new();
     private readonly ConcurrentDictionary<Type, string> _names = new();
     private readonly ConcurrentDictionary<string, Type?> _types = new();
@@ -23,7 +27,8 @@ internal sealed partial class StateTypes
     {
         _settings = settings;
         _configured = JsonSerializer.CreateDefault(settings);
-        _contracts = _configured.ContractResolver as StateContracts ?? new(_configured.ContractResolver, _configured.Converters);
+        var theirs = _configured.ContractResolver == SharedResolver ? null : _configured.ContractResolver;
+        _contracts = theirs as StateContracts ?? new(theirs, _configured.Converters);
     }
 
     public JsonSerializer CreateSerializer()
