@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Text;
 
 namespace Synod.Engine.Tests;
@@ -87,6 +88,35 @@ public class ShardLinkTests
     }
 
     [Fact]
+    public async Task A_metric_counts_only_the_calls_that_a_full_link_declines()
+    {
+        var thread = Environment.CurrentManagedThreadId;
+        var counted = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "synod.link.declined")
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+
+        // Other tests fill their links on threads of their own.
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) =>
+            Interlocked.Add(ref counted, Environment.CurrentManagedThreadId == thread ? value : 0));
+        listener.Start();
+
+        var large = CallAsync(new string('a', Limits.MaxCallBytes + 1));
+        var calls = Enumerable.Range(0, 100).Select(_ => CallAsync("a")).ToArray();
+        listener.Dispose();
+
+        var responses = await Task.WhenAll(calls);
+        Assert.Null(await large);
+        Assert.InRange(counted, 1, 99);
+        Assert.Equal(responses.Count(response => response is null), counted);
+    }
+
+    [Fact]
     public async Task A_call_for_a_shard_that_is_not_active_is_returned_and_one_whose_response_fails_is_lost()
     {
         var (returned, failed, other) = (CallAsync("a", End.AbsentShard), CallAsync("b", End.FailingShard), CallAsync("c"));
@@ -131,12 +161,27 @@ public class ShardLinkTests
     [Fact]
     public async Task A_refused_connection_fails_each_call_at_once_until_it_works_again()
     {
-        _here.IsRefused = true;
+        _here.Failure = new IOException("The connection is refused.");
 
         await Assert.ThrowsAsync<IOException>(() => CallAsync("a"));
         await Assert.ThrowsAsync<IOException>(() => CallAsync("b"));
 
-        _here.IsRefused = false;
+        _here.Failure = null;
+        Assert.Equal("C", await CallAsync("c"));
+    }
+
+    [Fact]
+    public async Task A_shortage_of_memory_fails_the_waiting_calls_as_lost_so_that_they_are_resent()
+    {
+        var earlier = CallAsync("a", End.SlowShard);
+        await _time.AdvanceAsync(Limits.Tick);
+        _here.Failure = new InsufficientMemoryException();
+
+        var lost = await Assert.ThrowsAsync<TimeoutException>(() => CallAsync("b"));
+
+        Assert.False(MemoryShortage.HasCaused(lost));
+        Assert.Same(lost, await Assert.ThrowsAsync<TimeoutException>(() => earlier));
+        _here.Failure = null;
         Assert.Equal("C", await CallAsync("c"));
     }
 
@@ -145,7 +190,7 @@ public class ShardLinkTests
     {
         await CallAsync("a");
         await CallAsync("b");
-        _here.IsRefused = true;
+        _here.Failure = new IOException("The connection is refused.");
         var refused = CallAsync("c");
         await Simulated.RunUntilIdleAsync();
         Assert.Equal((1, 0), (_here.Acknowledged, _there.Acknowledged));
@@ -215,7 +260,8 @@ public class ShardLinkTests
 
         public string? LastSender { get; private set; }
 
-        public bool IsRefused { get; set; }
+        /// <summary>Fails this end's messages.</summary>
+        public Exception? Failure { get; set; }
 
         /// <summary>Holds this end's messages back until it completes.</summary>
         public TaskCompletionSource? Stall { get; set; }
@@ -244,9 +290,9 @@ public class ShardLinkTests
         private async Task SendAsync(byte[] message)
         {
             LastSender = Caller.Value;
-            if (IsRefused)
+            if (Failure is not null)
             {
-                throw new IOException("The connection is refused.");
+                throw Failure;
             }
 
             Sent.Add(message);

@@ -97,6 +97,11 @@ internal static class ShardMetrics
     private static readonly Counter<long> Gathered = Meter.CreateCounter<long>(
         "synod.payments.gathered", "{payment}", "Single payments that shared their steps with others, in ledgers of several shards.");
 
+    private static readonly Counter<long> Declined = Meter.CreateCounter<long>(
+        "synod.link.declined", "{call}", "Calls that took a message of their own, because the link to the other silo was full.");
+
+    public static void CountDeclinedByFullLink() => Declined.Add(1);
+
     /// <summary>
     /// Adds to the metric of payments that were submitted separately and then batched into a group. A group of only one payment adds
     /// nothing.

@@ -24,8 +24,9 @@ public sealed partial class MetricNamesTests : IDisposable
     // The terminal writes it to a file: see MirrorTests.
     private const string MirrorGauge = "synod_mirror_up_to_date_timestamp_seconds";
 
-    // Only silos have them: see BackPressureTests and SubscriptionWarningTests.
-    private static readonly string[] OfSilos = ["synod_calls_waiting", "synod_calls_refused_total", "synod_subscription_lag_seconds"];
+    // Only silos have them: see BackPressureTests, ShardLinkTests and SubscriptionWarningTests.
+    private static readonly string[] OfSilos =
+        ["synod_calls_waiting", "synod_calls_refused_total", "synod_link_declined_total", "synod_subscription_lag_seconds"];
 
     private readonly string _data = Directory.CreateTempSubdirectory("synod-").FullName;
 

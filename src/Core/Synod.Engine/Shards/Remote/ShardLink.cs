@@ -33,7 +33,7 @@ internal sealed class ShardLink
         _host = host;
         _limits = limits;
         _time = time;
-        _outbox = new LinkOutbox(host, limits, time, FailWaiting);
+        _outbox = new LinkOutbox(host, limits, time, FailAsLost);
 
         // Ids start at the clock, so that a second link to the same silo takes no response to the first for its own.
         _lastId = time.GetTimestamp();
@@ -49,7 +49,7 @@ internal sealed class ShardLink
     public Task<ReadOnlyMemory<byte>?> CallAsync(string shard, ulong confirmed, ReadOnlyMemory<byte> body)
     {
         var call = new WaitingCall(_time.GetTimestamp());
-        if (body.Length > _limits.MaxCallBytes || _outbox.IsFull || TryRegister(call) is not { } id)
+        if (body.Length > _limits.MaxCallBytes || !TryAdmit() || TryRegister(call) is not { } id)
         {
             call.SetResult(null);
             return call.Task;
@@ -104,6 +104,17 @@ internal sealed class ShardLink
 
         await Task.WhenAll(responses).WaitAtMostAsync(patience, _time);
         FailWaiting(new TimeoutException("This silo is leaving, and no longer waits for the response."));
+    }
+
+    private bool TryAdmit()
+    {
+        if (!_outbox.IsFull)
+        {
+            return true;
+        }
+
+        ShardMetrics.CountDeclinedByFullLink();
+        return false;
     }
 
     private long? TryRegister(WaitingCall call)
@@ -195,6 +206,11 @@ internal sealed class ShardLink
             return _isWatching;
         }
     }
+
+    // A shortage in either silo has only lost a message, so its callers resend. It is no inner exception, since a shard that is among
+    // them would take the shortage for its own.
+    private void FailAsLost(Exception cause) => FailWaiting(
+        MemoryShortage.HasCaused(cause) ? new TimeoutException("A message between silos was lost for lack of memory.") : cause);
 
     private void FailWaiting(Exception cause)
     {
