@@ -1,4 +1,5 @@
 using Synod.Storage.Contract;
+using static Synod.Scenarios.Bank;
 
 namespace Synod.Scenarios;
 
@@ -7,6 +8,7 @@ public partial class Scenario
 {
     private const string Settle = Order + "/settle";
     private const string Correct = Order + "/correct";
+    private const string PastOverdraft = "\"pastOverdraft\": true";
 
     [ContractFact]
     public Task A_price_below_the_estimate_is_posted_once() => RunAsync(Feature.Rules, async bank =>
@@ -52,6 +54,40 @@ public partial class Scenario
 
         static string To(int amount, string more = "") =>
             $$"""{"transfers": [{"debit": "my:ada", "credit": "my:bob", "amount": "{{amount}}"}]{{more}}}""";
+    });
+
+    [ContractFact]
+    public Task A_correction_passes_only_the_rules_that_it_names() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Memo = """ "metadata": {"why": "tip"} """;
+        await AuthorizeAsync(bank);
+        await bank.PostAsync(Settle, $$"""{"price": "200", {{Dated(NewYearsEve)}}}""").Is(201, "resolution.effectiveAt=" + NewYearsEve);
+        await bank.PatchAsync(Ada, """{"status": "frozen", "debitLimits": [{"per": "month", "amount": "10"}]}""").Is(200);
+
+        await RaiseAsync(PastOverdraft, PastLimits).Refuses("422 account-frozen");
+        await RaiseAsync(PastFreeze, PastLimits).Refuses("422 insufficient-funds");
+        await RaiseAsync(PastFreeze, PastOverdraft).Refuses("422 debit-limit-exceeded");
+        await RaiseAsync(PastFreeze, PastOverdraft, PastLimits, Memo, Dated(NewYearsEve)).Is(200, "results.0.status=201");
+
+        await bank.GetAsync("transactions/synod:correction:1:my:order").Is(200, "metadata.why=tip", "effectiveAt=" + NewYearsEve);
+        await bank.GetAsync(Ada).Is(200, "balance=-200");
+
+        Task<Answer> RaiseAsync(params string[] terms) => bank.PostAsync(
+            Correct, $$"""{"transfers": [{{Transfer("my:ada", "my:bob", "\"1200\"")}}], {{string.Join(',', terms)}}}""");
+    });
+
+    [ContractFact]
+    public Task A_grant_first_settles_its_holders_debt_if_it_says_so() => RunAsync(Feature.Rules, Together, async bank =>
+    {
+        await bank.PayAsync("my:debt", 70, PastOverdraft, "my:ada", "my:bob").Is(201);
+
+        await bank.SubmitAsync(Plan("my:first")).Is(201, "transfers.*.amount=50");
+        await bank.PostAsync("batches", $$"""{"items": [{"submit": {{Plan("my:second")}}}]}""").Is(200, "results.0.status=201");
+
+        await bank.SubmitAsync(Plan("my:second")).Is(200, "transfers.*.amount=20 30");
+        await bank.GetAsync(Ada).Is(200, "balance=30", "grants.*.transaction=my:second", "grants.*.left=30");
+
+        static string Plan(string id) => Transaction(id, "\"settlesDebt\": true", Expiring("my:cash", "my:ada", "\"50\"", "2099"));
     });
 
     [ContractFact]

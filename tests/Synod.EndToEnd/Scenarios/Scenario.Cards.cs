@@ -144,7 +144,6 @@ public partial class Scenario
     [ContractFact]
     public Task A_frozen_account_in_debt_lowers_tips_and_is_charged_back() => RunAsync(Feature.Rules, async bank =>
     {
-        const string PastOverdraft = "\"pastOverdraft\": true";
         await AuthorizeAsync(bank);
         await bank.PatchAsync(Ada, """{"status": "frozen"}""").Is(200);
 
