@@ -16,6 +16,7 @@ public class BillingAccessTests
         await Bank.OpenAsync(cluster.Client);
         var (usual, done) = (Reserve("usual"), Reserve("done"));
         await Bank.SubmitAsync(cluster.Client, usual, done);
+        var reader = cluster.CreateGrainFactory(await cluster.CreateSynodKeyAsync("reader", "bank/read"));
         var writer = Bank.Of(cluster.CreateGrainFactory(await cluster.CreateSynodKeyAsync("writer", "bank/write")));
         var biller = Bank.Of(cluster.CreateGrainFactory(await cluster.CreateSynodKeyAsync("biller", "bank/write", "bank/past-overdraft")));
         var settlement = new SettlePending(done.Id, new Amount(10)) { WorkIsDone = true };
@@ -26,11 +27,11 @@ public class BillingAccessTests
         await AssertRefusedAsync(() => writer.SettleAsync(settlement, default));
         await AssertRefusedAsync(() => writer.CorrectAsync(correction, preview: false, default));
         await AssertRefusedAsync(() => writer.CorrectAsync(correction, preview: true, default));
-        Assert.Equal(2, await Bank.TillAsync(cluster.Client));
+        Assert.Equal(2, await Bank.TillAsync(reader));
 
         Assert.IsType<CommandResult.Done>(await biller.SettleAsync(settlement, default));
         Assert.IsType<CommandResult.Done>(Assert.Single(await biller.CorrectAsync(correction, preview: false, default)));
-        Assert.Equal(310, await Bank.TillAsync(cluster.Client));
+        Assert.Equal(310, await Bank.TillAsync(reader));
     }
 
     private static SubmitTransaction Reserve(string id) => Bank.Pay(id) with { Pending = new PendingTerms(null) };

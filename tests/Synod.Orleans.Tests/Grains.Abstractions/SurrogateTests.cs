@@ -154,12 +154,6 @@ public class SurrogateTests
         new Bound(Account.Id, new Amount(1), new Amount(2)), new PendingTerms { PostAt = Noon },
         new TransferExpiry(3, Noon), new Grant(Posted.Id, Noon, Account.Id, new Amount(4), new Amount(5)),
         new Grant(Id, Noon, Account.Id, new Amount(4), new Amount(5)) { OriginalExpiresAt = new(5) }, ChangeGrant.End(Id),
-        new SettlePending(Id, new Amount(1)) { Amounts = [new Amount(2)], WorkIsDone = true, EffectiveAt = Noon },
-        new CorrectTransaction(Id, [new Transfer(Account.Id, Account.Id, new Amount(3))])
-        {
-            Revision = 4, Metadata = Metadata.Of(("k", "v")), EffectiveAt = Noon,
-            PastOverdraft = true, PastFreeze = true, PastLimits = true,
-        },
         new PostPending(Id, null) { IfRemaining = new([new Amount(5)]) }, new VoidPending(Id) { IfRemaining = new([new Amount(6)]) },
         new GrantChange(3, GrantChangeKind.Lapsed, Id, Noon, Account.Id, new(4)), new ChangeGrant(Id, Noon) { Account = Account.Id },
         new GrantExpiryChanged(Noon, Id, Noon, new([new(Account.Id, new(5), Account.Id)])), new GrantPlace(Noon, Account.Id, Id, 7),
@@ -229,6 +223,27 @@ public class SurrogateTests
 
         Assert.Equal((Transfer, expiry), (Assert.Single(grant.Transfers), Assert.Single(grant.Expiries!)));
         Assert.Equal((settlesDebt, pastLimits), (grant.SettlesDebt, grant.PastLimits));
+    }
+
+    [Fact]
+    public void A_settlement_and_a_correction_come_out_as_they_went_in()
+    {
+        var settlement = new SettlePending(Id, new Amount(1)) { Amounts = [new Amount(2)], WorkIsDone = true, EffectiveAt = Noon };
+        var correction = new CorrectTransaction(Id, [Transfer])
+        {
+            Revision = 4,
+            Metadata = Pairs,
+            EffectiveAt = Noon,
+            PastOverdraft = true,
+            PastFreeze = true,
+            PastLimits = true,
+        };
+
+        // A record compares its lists by reference.
+        Assert.Equal(settlement.Amounts, Travelled(settlement).Amounts);
+        Assert.Equal(settlement, Travelled(settlement) with { Amounts = settlement.Amounts });
+        Assert.Equal(correction.Transfers, Travelled(correction).Transfers);
+        Assert.Equal(correction, Travelled(correction) with { Transfers = correction.Transfers });
     }
 
     [Fact]
@@ -437,7 +452,7 @@ public class SurrogateTests
             typeof(UnavailableException), typeof(OutcomeUnknownException), typeof(LedgerNotFoundException), typeof(RefusedException),
             typeof(NotYetException), typeof(HistoryLostException), typeof(MetadataErasure), typeof(JournalPage), typeof(BalanceHistory),
             typeof(Client.Written<>), typeof(UpgradeIncompleteException), typeof(GrantList), typeof(OpenLegs),
-            typeof(ReservationChanges),
+            typeof(ReservationChanges), typeof(SettlePending), typeof(CorrectTransaction),
         ];
 
         var sampled = ((IEnumerable<object[]>)Samples).Select(s => s[0].GetType()).ToHashSet();

@@ -30,6 +30,10 @@ public class OperationCodecTests
         new HomeCursor(1, 2), new ReservationChanges(new[] { TransactionId.Parse("t") }, 3, HasMore: true, AffectsRead: true),
         new[] { new Hold(TransactionId.Parse("t"), 4, 1, 2, IsPending: true, new Timestamp(5), new TransferList([Move])) },
         BulkTransactions.ToBatch([new SubmitTransaction(TransactionId.Parse("t"), Move)]), new MetadataOwner(AccountId.Parse("a")),
+        new AccountDebitLimit(AccountId.Parse("a"), Asset.Parse("EUR/2"), LimitPeriod.Week, new(7), new(3), new Timestamp(5))
+        {
+            WarnAtPercents = [50, 80], ReachedPercent = 50, HasRefused = true,
+        },
     ];
 
     public static TheoryData<string> Aliases => [.. Catalog.All.Select(operation => operation.Name)];
