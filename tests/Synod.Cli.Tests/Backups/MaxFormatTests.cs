@@ -149,7 +149,7 @@ public sealed class MaxFormatTests : IDisposable
         await RunAsync(server.Url, $"backup -o {_scratch["backup"]} --key-kept-elsewhere --data {_scratch.Data}");
         var restore = $"restore {_scratch["backup"]} --data {_scratch["restored"]}";
 
-        await AssertRefusedAsync(restore + " --max-format 12", "needs store format 13");
+        await AssertRefusedAsync(restore + " --max-format 12", "needs store format 13", ExitCode.Refused);
         await RunAsync(server.Url, restore);
     }
 
