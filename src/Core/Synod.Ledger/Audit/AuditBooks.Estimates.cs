@@ -70,7 +70,9 @@ internal sealed partial class AuditBooks
         {
             var after = CoverOf(id);
             _granted[id] = _granted.GetValueOrDefault(id) - (after.ByGrants - cover.ByGrants);
-            if (after.ByPermanentMoney > cover.ByPermanentMoney)
+
+            // A successor may uncover the estimates of an account that it does not debit, as a void may.
+            if (after.ByPermanentMoney > cover.ByPermanentMoney && entry.Transfers.Any(one => one.Debit == id && !one.Amount.IsZero))
             {
                 _takenFrom.Add(id);
             }

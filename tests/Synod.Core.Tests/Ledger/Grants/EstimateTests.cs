@@ -86,6 +86,20 @@ public sealed class EstimateTests : IDisposable
         Assert.Equal("= 50", _shard.Wallet());
     }
 
+    [Theory]
+    [InlineData(false, "= -19")]
+    [InlineData(true, "= -20")]
+    public void A_successor_that_only_credits_a_holder_in_debt_may_free_its_kept_grant(bool isPending, string wallet)
+    {
+        _shard.Have(Give("plan", 10, until: 100), Hold("early", 10)).Next(100);
+        _shard.Have(Hold("late", 5), Pay("debt", 70) with { PastOverdraft = true });
+
+        _shard.Next(110).Have(TopUp("goodwill", 1) with { Replaces = Make.Id("early"), Pending = isPending ? new(null) : null });
+
+        Assert.Equal("Lapsed plan 10 at 110", _shard.Lapses());
+        Assert.Equal(wallet, _shard.Wallet());
+    }
+
     [Fact]
     public void A_reversal_that_would_leave_an_estimate_uncovered_needs_past_overdraft()
     {
