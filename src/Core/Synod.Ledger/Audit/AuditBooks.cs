@@ -37,7 +37,9 @@ internal sealed partial class AuditBooks(ITransactionHistory history)
     {
         var position = Entries++;
         var refunded = entry is ResolutionEntry end ? _reserved.GetValueOrDefault(end.Id)?.Original : null;
-        var audited = new AuditedEntry(new EntryReference(position, leaf), entry) { EndsRefundOf = refunded };
+
+        // The switch to estimates needs format 13, which no version opens that lets clients use the ids of settlements.
+        var audited = new AuditedEntry(new(position, leaf), entry) { EndsRefundOf = refunded, HasReservedIds = _hasEstimates };
         var problem = history.Add(audited, bytes) ?? DeletionProblem(entry) ?? ReplacementProblem(entry) ?? TermsProblem(entry, position);
         return problem ?? BookLimits(entry) ?? CountDebits(entry) ?? PromiseProblem(entry) ?? BookGrants(entry) ?? entry switch
         {

@@ -215,8 +215,11 @@ internal readonly record struct AuditedEntry(EntryReference At, Entry Entry)
     /// <summary>The reservation of which the entry posts a part as a transaction of its own; null if it does not.</summary>
     public TransactionId? Captured => (Entry as TransactionPosted)?.Additions?.Capture?.Reservation;
 
-    /// <summary>The reservation that the entry's new transaction settles; null if it settles none.</summary>
+    /// <summary>The reservation that the entry's id names as settled; null for none.</summary>
     public TransactionId? Settled => Entry is TransactionEntry creation ? StepIds.SettledBy(creation.Id) : null;
+
+    /// <summary>True if no client can have chosen a settlement's id for it. Versions before 3.0 let clients choose any id.</summary>
+    public bool HasReservedIds { get; init; }
 
     /// <summary>Reads an entry that was audited before.</summary>
     public static AuditedEntry Decode(ulong position, ReadOnlyMemory<byte> bytes) =>

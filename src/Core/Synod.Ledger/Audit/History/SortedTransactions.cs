@@ -79,7 +79,7 @@ internal sealed class SortedTransactions(Func<Stream> scratch) : ITransactionHis
             File(refunded, EntryRole.EndOfRefund, entry, (byte[])[(byte)refunded.AsSpan().Length, .. refunded.AsSpan(), .. bytes.Span]);
         }
 
-        if (entry.Settled is { } settled)
+        if (entry is { HasReservedIds: true, Settled: { } settled })
         {
             File(settled, EntryRole.Settlement, entry, bytes);
         }

@@ -59,7 +59,7 @@ internal sealed class RememberedTransactions : ITransactionHistory
         (entry.Subject is { } id ? AddSubject(id, entry) : null)
         ?? (entry.Reversed is { } original ? Of(original).Add(EntryRole.Reversal, entry) : null)
         ?? (entry.EndsRefundOf is { } refunded ? Of(refunded).Add(EntryRole.EndOfRefund, entry) : null)
-        ?? (entry.Settled is { } settled ? Of(settled).Add(EntryRole.Settlement, entry) : null)
+        ?? (entry is { HasReservedIds: true, Settled: { } settled } ? Of(settled).Add(EntryRole.Settlement, entry) : null)
         ?? (entry.Captured is { } reservation ? Of(reservation).Add(EntryRole.Part, entry) : null);
 
     /// <inheritdoc/>
