@@ -33,7 +33,7 @@ internal static class BillingEndpoints
                 Problems =
                 [
                     .. OfCharges, ProblemType.NotPending, ProblemType.AlreadyVoided, ProblemType.AlreadyExpired,
-                    ProblemType.AmountExceedsPending, ProblemType.NotReplaceable, ProblemType.FormulasApart,
+                    ProblemType.AmountExceedsPending, ProblemType.NotReplaceable, ProblemType.FormulasApart, ProblemType.OutOfBounds,
                 ],
             });
         routes.MapPost("/v1/ledgers/{ledger}/transactions/{id}/correct", CorrectAsync).Produces<ResultsBody>().Document(new()

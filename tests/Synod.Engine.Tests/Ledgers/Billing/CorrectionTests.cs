@@ -154,6 +154,27 @@ public class CorrectionTests
         Assert.Equal("45", await bank.BalanceAsync(Seller));
     }
 
+    [Theory]
+    [InlineData(0, 5, "TransactionConflict", "0")]
+    [InlineData(null, 5, "new", "5")]
+    [InlineData(0, 0, "repeat", "5")]
+    [InlineData(null, 0, "repeat", "5")]
+    public async Task A_correction_after_the_read_is_a_repeat_only_with_the_same_price(
+        int? revision, ulong fee, string result, string other)
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        await bank.DoAsync(Pay("unrelated", null, (World, Other, 5)));
+        bank.Shards[0].Before = async _ =>
+        {
+            bank.Shards[0].Before = _ => Task.CompletedTask;
+            await bank.CorrectAsync(fee == 0 ? [(Wallet, Seller, 40)] : [(Wallet, Seller, 40), (Other, World, fee)]);
+        };
+
+        Assert.Equal(result, await bank.CorrectAsync(CorrectionTo((Wallet, Seller, 40)) with { Revision = revision }));
+        Assert.Equal(["40", other], await bank.BalancesAsync(Seller, Other));
+    }
+
     [Fact]
     public async Task An_expired_order_is_corrected_only_after_its_settlement()
     {

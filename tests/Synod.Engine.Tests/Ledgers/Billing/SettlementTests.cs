@@ -78,6 +78,62 @@ public class SettlementTests
     }
 
     [Theory]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    public async Task A_price_stays_within_the_bounds_of_the_reservation_unless_the_work_is_done(int payeesShard, bool isLate)
+    {
+        await using var bank = await StartFundedAsync();
+        var payment = Pay("job", ForAMinute, (Wallet, On(payeesShard, 2), 10)) with { Bounds = [new(Wallet, AtLeast: new Amount(70))] };
+        var other = payment with { Id = TransactionId.Parse("other") };
+        await bank.DoAsync(payment);
+        await bank.DoAsync(other);
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(isLate ? 61 : 1));
+
+        Assert.Equal(("OutOfBounds", "new"), (await bank.SettleAsync(31), await bank.SettleAsync(20)));
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(other.Id, new Amount(31)) { WorkIsDone = true }));
+        Assert.Equal("49/0", await bank.StateAsync(Wallet));
+    }
+
+    [Fact]
+    public async Task The_bound_of_an_account_that_the_price_leaves_out_is_dropped()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(Pay("job", Open, (Wallet, Team, 10), (Wallet, Usage, 10)) with { Bounds = [new(Team, AtLeast: Amount.Zero)] });
+
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(Job, null) { Amounts = [new(0), new(12)] }));
+    }
+
+    [Fact]
+    public async Task Only_the_excess_over_an_estimate_that_passed_limits_counts_against_them()
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.DoAsync(new ChangeAccount(Wallet, null) { DebitLimits = [new(LimitPeriod.Day, new Amount(5))] });
+        await bank.DoAsync(Pay("job", Open, (Wallet, Usage, 10)) with { PastLimits = true });
+
+        Assert.Equal(("DebitLimitExceeded", "new"), (await bank.SettleAsync(16), await bank.SettleAsync(15)));
+    }
+
+    [Fact]
+    public async Task A_refund_may_have_the_id_of_a_settlement_in_its_own_but_not_at_the_start()
+    {
+        await using var bank = await StartJobAsync();
+        await bank.SettleAsync(25);
+        var settlement = StepIds.ForSettlement(Job);
+        Command[] refunds =
+        [
+            new ReverseTransaction(TransactionId.Parse($"{settlement}/refund"), settlement),
+            new ReverseTransaction(TransactionId.Parse($"refund:{settlement}"), settlement),
+        ];
+
+        var results = await AmbiguityGuard.SubmitAsync(bank.Ledger, refunds, atomic: false, preview: false, default);
+
+        Assert.Contains("put your own part first", Assert.IsType<CommandResult.Refused>(results[0]).Why.Detail, StringComparison.Ordinal);
+        Assert.Equal(("new", "100/0"), (Say(results[1]), await bank.StateAsync(Wallet)));
+    }
+
+    [Theory]
     [InlineData("job", 8, "new", "92/0")]
     [InlineData("longer", 30, "new", "70/0")]
     [InlineData("part-1", 6, "new", "94/0")]

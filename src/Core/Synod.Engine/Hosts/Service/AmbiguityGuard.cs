@@ -112,7 +112,8 @@ internal static class AmbiguityGuard
         {
             found[item] = Ambiguity.Refuse(
                 "An id that begins with 'synod:settlement:' or 'synod:correction:' would make this a step of another order. "
-                + "Choose another id, or settle or correct that order.");
+                + "To derive an id from such a one, put your own part first, as in 'refund:synod:settlement:job-7'. "
+                + "To change that order's price, settle or correct it.");
         }
 
         foreach (var (item, detail) in (commands as IAmbiguousCommands)?.Ambiguities ?? ReadOnlyDictionary<int, string>.Empty)

@@ -41,10 +41,9 @@ internal sealed class OrderBilling(LedgerShards ledger)
                 }
             }
         }
-        catch (Exception e) when (mayBeSettled && e is UnavailableException or StoreException or NoQuorumException)
+        catch (Exception e) when (mayBeSettled && IsOutage(e))
         {
-            var unknown = new OutcomeUnknownException($"The price of '{settlement.Id}' cannot be read now. Repeat the request.", e);
-            return new OrderStep(settlement.Id, new CommandResult.Failed(unknown));
+            return UnknownPrice(settlement.Id, e);
         }
 
         return TooBusy(settlement.Id);
@@ -57,36 +56,45 @@ internal sealed class OrderBilling(LedgerShards ledger)
     public async ValueTask<IReadOnlyList<OrderStep>> CorrectAsync(
         CorrectTransaction correction, bool preview, CancellationToken cancellationToken)
     {
-        for (var attempt = 0; attempt < MaxAttempts; attempt++)
+        // How many corrections the order had before the first commands that were answered as repeats.
+        int? beforeRepeat = null;
+        try
         {
-            var (order, refusal) = await ReadAsync(correction.Id, cancellationToken);
-            if (order is null)
+            for (var attempt = 0; attempt < MaxAttempts; attempt++)
             {
-                return [Refused(correction.Id, refusal!)];
-            }
+                var (order, unread) = await ReadAsync(correction.Id, cancellationToken);
+                var plan = order is null ? OrderPlan.Refused(unread!) : CorrectionRules.Plan(correction, order, Shortcuts.Payees);
+                if (plan.Refusal is { } refusal)
+                {
+                    return [Refused(correction.Id, refusal)];
+                }
 
-            var plan = CorrectionRules.Plan(correction, order, Shortcuts.Payees);
-            if (plan.Refusal is { } impossible)
-            {
-                return [Refused(correction.Id, impossible)];
-            }
+                if (plan.Commands is [])
+                {
+                    return [.. order!.Corrections.Skip(correction.Revision ?? beforeRepeat ?? int.MaxValue).Select(Repeated)];
+                }
 
-            if (plan.Commands is [])
-            {
-                return [.. order.Corrections.Skip(correction.Revision ?? int.MaxValue).Select(Repeated)];
-            }
+                var steps = await SubmitInEitherOrderAsync(plan.Commands, preview, cancellationToken);
+                if (await FindOtherWayAsync(steps[0].Result, order!, correction, cancellationToken) is { } shortcuts
+                    && CorrectionRules.Plan(correction, order!, shortcuts) is { Commands: [_, ..] others })
+                {
+                    steps = await SubmitInEitherOrderAsync(others, preview, cancellationToken);
+                }
 
-            var steps = await SubmitInEitherOrderAsync(plan.Commands, preview, cancellationToken);
-            if (await FindOtherWayAsync(steps[0].Result, order, correction, cancellationToken) is { } shortcuts
-                && CorrectionRules.Plan(correction, order, shortcuts) is { Commands: [_, ..] others })
-            {
-                steps = await SubmitInEitherOrderAsync(others, preview, cancellationToken);
+                // Repeated commands may be only the first ones of another correction. The next attempt compares the whole price.
+                if (steps[0].Result is CommandResult.Done { IsRepeat: true })
+                {
+                    beforeRepeat ??= order!.Corrections.Count;
+                }
+                else if (!IsOutdated(steps[0].Result))
+                {
+                    return steps;
+                }
             }
-
-            if (!IsOutdated(steps[0].Result))
-            {
-                return steps;
-            }
+        }
+        catch (Exception e) when (beforeRepeat is not null && !preview && IsOutage(e))
+        {
+            return [UnknownPrice(correction.Id, e)];
         }
 
         return [TooBusy(correction.Id)];
@@ -193,6 +201,11 @@ internal sealed class OrderBilling(LedgerShards ledger)
             or RefusalCode.AlreadyReplaced or RefusalCode.AlreadyReversed or RefusalCode.AmountExceedsOriginal
             or RefusalCode.TransactionConflict,
     };
+
+    private static bool IsOutage(Exception e) => e is UnavailableException or StoreException or NoQuorumException;
+
+    private static OrderStep UnknownPrice(TransactionId id, Exception cause) => new(id, new CommandResult.Failed(
+        new OutcomeUnknownException($"The price of '{id}' cannot be read now. Repeat the request.", cause)));
 
     private static OrderStep Refused(TransactionId id, Refusal why) => new(id, new CommandResult.Refused(why));
 

@@ -104,11 +104,20 @@ internal sealed class SettlementRules
         return new SubmitTransaction(StepIds.ForSettlement(Id), transfers)
         {
             Total = due.Total,
+            Bounds = _asked.WorkIsDone ? null : BoundsOf(transfers),
             Reference = _reservation.Creation.Reference,
             EffectiveAt = _asked.EffectiveAt,
             PastOverdraft = _asked.WorkIsDone,
             PastFreeze = _asked.WorkIsDone,
         };
+    }
+
+    /// <summary>The reservation's bounds for the accounts of some transfers; null for none.</summary>
+    private Bound[]? BoundsOf(Transfer[] transfers)
+    {
+        var accounts = transfers.SelectMany(transfer => new[] { transfer.Debit, transfer.Credit }).ToHashSet();
+        var bounds = _reservation.Creation.Additions?.Bounds?.Where(bound => accounts.Contains(bound.Account)).ToArray();
+        return bounds is [] ? null : bounds;
     }
 
     /// <summary>The price less all that the order has posted; null if it has posted more, or between other accounts.</summary>
