@@ -31,4 +31,45 @@ public class AccountGrantsTests
 
         Amount Some() => new((uint)random.Next(3) / 2 * (uint)random.Next(1, 9));
     }
+
+    [Fact]
+    public void Estimates_reserve_the_usable_amounts_in_order_whichever_expiry_is_read()
+    {
+        var random = new Random(1);
+        var grants = AccountGrants.None;
+        for (var step = 0; step < 2_000; step++)
+        {
+            var changed = Numbered(random.Next(12), left: (uint)random.Next(4)) with { ReturnedAt = step % 5 == 0 ? Make.At(9) : default };
+            grants = grants.With(changed, out _);
+            foreach (var estimated in new[] { (uint)random.Next(20), (uint)random.Next(20) })
+            {
+                var claimed = grants.Where(one => one.IsUsable).SelectMany(one => Enumerable.Repeat(one, (int)one.Left.Value))
+                    .Take((int)estimated).CountBy(one => one).ToDictionary();
+                var expected = grants.Select(one => (one.ExpiresAt, Left: (int)one.Left.Value - claimed.GetValueOrDefault(one))).ToArray();
+
+                Assert.Equal(expected, grants.ShownBeside(estimated).Select(one => (one.ExpiresAt, (int)one.Left.Value)));
+                Assert.Equal(
+                    grants.ShownBeside(estimated).Where(one => !one.Left.IsZero),
+                    Enumerable.Range(0, 4).SelectMany(second => grants.ShownLeftAt(Make.At(second), estimated)));
+            }
+        }
+    }
+
+    [Fact]
+    public void Reading_one_expiry_does_not_copy_the_other_grants()
+    {
+        var shard = Wallets.Open().Have([.. Enumerable.Range(0, 500).Select(i => Wallets.Give($"g{i}", 1, until: 100 + i))]);
+        shard.Have(Wallets.Hold("job", 499)).Commit();
+        var ada = Make.Account("ada");
+        Assert.Empty(shard.State.GrantsLeftAt(ada, Make.At(598)));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var count = shard.State.GrantsLeftAt(ada, Make.At(599)).Count();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2_000);
+        Assert.Equal(1, count);
+    }
+
+    private static Grant Numbered(int number, uint left) =>
+        new(Make.Id($"g{number % 3}"), Make.At(number / 3), Make.Account("promo"), new Amount(left), Amount.Zero);
 }

@@ -17,6 +17,9 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
     private readonly int _next;
     private readonly Sums _sums;
 
+    // A list asks for one expiry after another, and would otherwise search for the same end each time.
+    private ClaimEnd? _lastClaimEnd;
+
     private AccountGrants(ImmutableList<Grant> grants, int next, Sums sums, int changedCount)
     {
         for (; next < grants.Count; next++)
@@ -96,17 +99,20 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
     /// <summary>The grants as reads show them: the amounts that the estimates would draw now count as reserved.</summary>
     /// <param name="estimated">The sum of the estimates.</param>
-    public IEnumerable<Grant> ShownBeside(UInt128 estimated)
+    public IEnumerable<Grant> ShownBeside(UInt128 estimated) => _grants.Select(FindClaimEnd(estimated).Show);
+
+    /// <summary>The grants of one expiry that reads show with an amount left, in order.</summary>
+    /// <param name="estimated">The sum of the estimates.</param>
+    public IEnumerable<Grant> ShownLeftAt(Timestamp expiry, UInt128 estimated)
     {
-        var rest = ClaimOf(estimated);
-        foreach (var grant in _grants)
+        if (estimated == 0)
         {
-            var claimed = grant.IsUsable ? UInt128.Min(rest, grant.Left.Value) : 0;
-            rest -= claimed;
-            yield return claimed == 0 && grant.Keep is null
-                ? grant
-                : grant with { Left = new(grant.Left.Value - claimed), Reserved = new(grant.Reserved.Value + claimed), Keep = null };
+            return LeftAt(expiry);
         }
+
+        var end = _lastClaimEnd is { } last && last.Estimated == estimated ? last : FindClaimEnd(estimated);
+        _lastClaimEnd = end;
+        return LeftAt(expiry).Select(end.Show).Where(grant => !grant.Left.IsZero);
     }
 
     /// <summary>Sets the state of a grant whose expiry stays. A spent grant leaves.</summary>
@@ -136,6 +142,44 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
     // Nearly every change concerns the next grant, which needs no search.
     private int PlaceOf(Grant grant) => Next?.CompareOrder(grant) == 0 ? _next : _grants.BinarySearch(grant, Order);
+
+    private ClaimEnd FindClaimEnd(UInt128 estimated)
+    {
+        var rest = ClaimOf(estimated);
+        foreach (var grant in _grants.Where(grant => grant.IsUsable))
+        {
+            if (rest < grant.Left.Value)
+            {
+                return new ClaimEnd(estimated, grant, rest);
+            }
+
+            rest -= grant.Left.Value;
+        }
+
+        return new ClaimEnd(estimated, Boundary: null, Part: 0);
+    }
+
+    /// <summary>How far the estimates would draw now.</summary>
+    /// <param name="Estimated">The sum of the estimates.</param>
+    /// <param name="Boundary">The first usable grant that they would not use up; null for none.</param>
+    /// <param name="Part">The amount that they would draw from it.</param>
+    private sealed record ClaimEnd(UInt128 Estimated, Grant? Boundary, UInt128 Part)
+    {
+        public Grant Show(Grant grant)
+        {
+            var claimed = grant.IsUsable ? ClaimOn(grant) : 0;
+            return claimed == 0 && grant.Keep is null
+                ? grant
+                : grant with { Left = new(grant.Left.Value - claimed), Reserved = new(grant.Reserved.Value + claimed), Keep = null };
+        }
+
+        private UInt128 ClaimOn(Grant grant) => Boundary?.CompareOrder(grant) switch
+        {
+            null or > 0 => grant.Left.Value,
+            0 => Part,
+            < 0 => 0,
+        };
+    }
 
     private readonly record struct Sums(UInt128 Left, UInt128 Usable, UInt128 Kept, int KeptCount)
     {

@@ -273,9 +273,7 @@ public sealed class ShardState
         : [];
 
     /// <summary>An account's grants of one expiry that have an amount left, in the order of drawing.</summary>
-    public IEnumerable<Grant> GrantsLeftAt(AccountId id, Timestamp expiry) => EstimatedOf(id) == 0
-        ? GrantBook.Of(id).LeftAt(expiry)
-        : GrantsOf(id).Where(grant => grant.ExpiresAt == expiry && !grant.Left.IsZero);
+    public IEnumerable<Grant> GrantsLeftAt(AccountId id, Timestamp expiry) => GrantBook.Of(id).ShownLeftAt(expiry, EstimatedOf(id));
 
     /// <summary>Each expiry and account that may have <see cref="GrantsLeftAt"/>, in that order, from the given pair on.</summary>
     public IEnumerable<(Timestamp Expiry, AccountId Holder)> GrantHoldersFrom(Timestamp expiry, AccountId holder) =>
