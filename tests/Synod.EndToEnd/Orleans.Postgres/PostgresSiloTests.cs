@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
@@ -164,10 +165,7 @@ public class PostgresSiloTests
 
     private sealed class SlotGrainsOver(SiloStore opened) : SiloStore(opened.Store)
     {
-        public override async ValueTask DisposeAsync()
-        {
-            await opened.DisposeAsync();
-            await base.DisposeAsync();
-        }
+        [SuppressMessage("Usage", "CA2215", Justification = "The base class would dispose of the same store again.")]
+        public override ValueTask DisposeAsync() => opened.DisposeAsync();
     }
 }
