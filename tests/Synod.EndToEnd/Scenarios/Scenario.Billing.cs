@@ -61,7 +61,7 @@ public partial class Scenario
     {
         const string Memo = """ "metadata": {"why": "tip"} """;
         await AuthorizeAsync(bank);
-        await bank.PostAsync(Settle, $$"""{"price": "200", {{Dated(NewYearsEve)}}}""").Is(201, "resolution.effectiveAt=" + NewYearsEve);
+        await bank.PostAsync(Settle, $$"""{"price": "200", {{Dated(NewYearsEve)}}}""").Is(201, "effectiveAt=" + NewYearsEve);
         await bank.PatchAsync(Ada, """{"status": "frozen", "debitLimits": [{"per": "month", "amount": "10"}]}""").Is(200);
 
         await RaiseAsync(PastOverdraft, PastLimits).Refuses("422 account-frozen");

@@ -127,6 +127,17 @@ public partial class Scenario
         await bank.GetAsync("accounts/agents:2/entries").Is(200, "entries.*.transaction=my:1");
     });
 
+    [ContractFact]
+    public Task A_chart_gives_its_thresholds_to_new_accounts() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Limits = """[{"per": "month", "amount": "100", "warnAtPercents": [80, 50]}]""";
+        await bank.PutAsync("chart", $$"""
+            {"rules": [{"accounts": "agents:*", "asset": "USD/2", "debitLimits": {{Limits}}}, {"accounts": "*"}]}
+            """).Is(200, "rules.0.debitLimits.0.warnAtPercents.*=50 80");
+
+        await bank.PostAsync("accounts", """{"id": "agents:1", "asset": "USD/2"}""").Is(201, "debitLimits.0.warnAtPercents.*=50 80");
+    });
+
     private static string ThisMonth(string revision, string resetsAt, string change) =>
         $$"""{"revision": {{revision}}, "thisPeriod": {"per": "month", "resetsAt": "{{resetsAt}}", {{change}} } }""";
 

@@ -167,8 +167,9 @@ public partial class Scenario
         await BatchAsync(bank, "preview", Submit(Payment("my:other", 5, "\"replaces\": \"my:order\"", "my:cash", "my:bob")))
             .Is(200, "results.0.balances.*.account=my:cash my:bob my:ada", "results.0.lapses.*.amount=200");
         await BatchAsync(bank, "atomic", Submit(Raise("my:b", 1)), Item("void", "my:order")).Refuses("422 already-replaced");
-        await bank.SubmitAsync(Raise("my:b", 200)).Is(201, "grantChanges.*.amount=200");
-        await bank.PostAsync("transactions/my:b/post").Is(201);
+        await bank.SubmitAsync(Raise("my:b", 200)).Is(201);
+        await bank.GetAsync(Ada).Is(200, "grants.*.transaction=my:plan", "grants.*.reserved=200");
+        await bank.PostAsync("transactions/my:b/post").Is(201, "resolution.grantChanges.*.amount=200");
         await bank.GetAsync(Ada).Is(200, "balance=1000");
     });
 

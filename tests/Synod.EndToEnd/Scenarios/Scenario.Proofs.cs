@@ -89,7 +89,7 @@ public partial class Scenario
             """);
         await bank.PayAsync("my:december", Chats, Dated("2025-12-31")).Is(201);
         await bank.PayAsync("my:january", 7, Dated("2026-01-01")).Is(201);
-        await bank.PostAsync("transactions", $"[{string.Join(',', chats)}]").Is(200);
+        await bank.PostAsync("transactions", $"[{string.Join(',', chats)}]").Is(201);
         await MarkAsync(bank, "my:1", """{"user": "Ada"}""").Is(200);
         await bank.DeleteAsync("transactions/my:1/metadata").Is(200);
         await bank.GetAsync(January).Refuses("422 books-open");
