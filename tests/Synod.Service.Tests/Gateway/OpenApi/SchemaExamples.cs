@@ -23,6 +23,8 @@ internal static class SchemaExamples
             {"id": "order-7", "transfers": {{{Transfers}}}, "pending": {"timeout": 3600}},
             {"id": "payout-1", "transfers": [{"debit": "customers:42", "credit": "cash", "amount": {"share": "1/2"}}]}],
           "PostRequest": [{"amounts": ["1000"]}],
+          "SettleRequest": [{"price": "2400"}, {"price": "3100", "workIsDone": true}],
+          "CorrectRequest": [{"transfers": {{{Transfers}}}, "revision": 0}],
           "ReverseRequest": [{"id": "refund-1", "amounts": ["500"]}],
           "MetadataChangeRequest": [{"metadata": {"reconciled": "2026-01", "note": null}}],
           "BatchRequest": [{"atomic": true, "items": [
