@@ -64,16 +64,16 @@ public partial class Scenario
         await bank.PostAsync(Settle, $$"""{"price": "200", {{Dated(NewYearsEve)}}}""").Is(201, "effectiveAt=" + NewYearsEve);
         await bank.PatchAsync(Ada, """{"status": "frozen", "debitLimits": [{"per": "month", "amount": "10"}]}""").Is(200);
 
-        await RaiseAsync(PastOverdraft, PastLimits).Refuses("422 account-frozen");
-        await RaiseAsync(PastFreeze, PastLimits).Refuses("422 insufficient-funds");
-        await RaiseAsync(PastFreeze, PastOverdraft).Refuses("422 debit-limit-exceeded");
-        await RaiseAsync(PastFreeze, PastOverdraft, PastLimits, Memo, Dated(NewYearsEve)).Is(200, "results.0.status=201");
+        await RaiseAsync(1200, PastOverdraft, PastLimits).Refuses("422 account-frozen");
+        await RaiseAsync(1200, PastFreeze, PastLimits).Refuses("422 insufficient-funds");
+        await RaiseAsync(300, PastFreeze).Refuses("422 debit-limit-exceeded");
+        await RaiseAsync(1200, PastFreeze, PastOverdraft, PastLimits, Memo, Dated(NewYearsEve)).Is(200, "results.0.status=201");
 
         await bank.GetAsync("transactions/synod:correction:1:my:order").Is(200, "metadata.why=tip", "effectiveAt=" + NewYearsEve);
         await bank.GetAsync(Ada).Is(200, "balance=-200");
 
-        Task<Answer> RaiseAsync(params string[] terms) => bank.PostAsync(
-            Correct, $$"""{"transfers": [{{Transfer("my:ada", "my:bob", "\"1200\"")}}], {{string.Join(',', terms)}}}""");
+        Task<Answer> RaiseAsync(int price, params string[] terms) => bank.PostAsync(
+            Correct, $$"""{"transfers": [{{Transfer("my:ada", "my:bob", $"\"{price}\"")}}], {{string.Join(',', terms)}}}""");
     });
 
     [ContractFact]
