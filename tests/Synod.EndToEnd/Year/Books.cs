@@ -82,6 +82,8 @@ internal sealed record Books
     /// <summary>The most that a user can pay. A debt withholds nothing from a grant.</summary>
     public int SpendableBy(string user) => Math.Max(SpareOf(user).Count(), AvailableOf(user));
 
+    public int ReservedBy(string user) => Reservations.Values.Where(one => one.User == user).Sum(one => one.Amount);
+
     /// <summary>The amount that a reservation holds, or that a payment can still refund.</summary>
     public int AmountOf(string id) => Reservations.GetValueOrDefault(id)?.Amount ?? In(id).Count();
 
@@ -151,8 +153,6 @@ internal sealed record Books
     private IEnumerable<Coin> KeptOf(int lot) => In(Kept).Where(coin => coin.Lot == lot);
 
     private int KeptBy(string user) => CoinsOf(user).Count(coin => coin.Place == Kept);
-
-    private int ReservedBy(string user) => Reservations.Values.Where(one => one.User == user).Sum(one => one.Amount);
 
     // The granted coins that the user's reservations would not draw.
     private IEnumerable<Coin> SpareOf(string user) => GrantedTo(user).Skip(ReservedBy(user) - KeptBy(user));

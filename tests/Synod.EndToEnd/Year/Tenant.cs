@@ -133,10 +133,11 @@ internal sealed partial class Tenant(Deployment deployment, WebhookReceiver rece
         return WriteAsync("transactions", body, "posted " + id, Books.Grant(id, user, amount, expiry));
     }
 
-    // Three fifths of a plan expire with its period, and two fifths roll over into the next.
+    // Three fifths of a plan expire with its period, and two fifths roll over into the next. The three fifths exceed what the user's
+    // reservations can keep.
     private Task GivePlanAsync(string user, DateTimeOffset today)
     {
-        var (id, fifth) = ($"plan-{++_ids}", _random.Next(5, 20));
+        var (id, fifth) = ($"plan-{++_ids}", _random.Next(5, 20) + (Books.ReservedBy(user) / 3));
         var end = Periods.StartOf(Periods.Of(today) + 1);
         var nextEnd = Periods.StartOf(Periods.Of(today) + 2);
         var body = Transaction(id, "", Gift(user, 3 * fifth, end), Gift(user, 2 * fifth, nextEnd));
