@@ -20,23 +20,28 @@ public sealed class CardWalkTests : IDisposable
     private readonly List<SubmitTransaction> _reservations = [];
     private readonly Random _random = new(Effort.Seed);
 
-    private CardModel _model = new();
+    private CardModel _model = new EstimateCardModel();
     private int _step;
 
     public void Dispose() => _directory.Dispose();
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(4)]
-    public async Task API_events_statements_mirror_and_audit_agree_with_the_model(int shards)
+    [InlineData(1, null)]
+    [InlineData(4, null)]
+    [InlineData(4, 12)]
+    public async Task API_events_statements_mirror_and_audit_agree_with_the_model(int shards, int? maxFormat)
     {
+        if (maxFormat is not null)
+        {
+            _model = new DrawingCardModel();
+        }
+
         for (var life = 0; life < Effort.Of(2, 8); life++)
         {
-            // In the model a reservation draws when it is made, which is the rule of format 12.
             await using var server = await RunningServer.StartAsync(new ServerOptions(_directory.Data, "http://127.0.0.1:0")
             {
                 Origin = "synod/test",
-                MaxFormat = 12,
+                MaxFormat = maxFormat,
             });
             using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
             var client = Patient.Client(http);
@@ -77,14 +82,14 @@ public sealed class CardWalkTests : IDisposable
                 await client.SubmitAsync(Bank, topUp with { Expiries = [new(0, new Timestamp(4_000_000_000_000_000 + _step))] });
                 _model = _model with { Granted = _model.Granted.AddRange(Enumerable.Repeat(_step, amount)) };
                 break;
-            case 3 or 4 when newest?.Coins is [> 0 and var grant, ..]:
+            case 3 or 4 when newest is not null && _model.FirstGrantOf(newest) is { } grant:
                 await client.ChangeGrantAsync(Bank, ChangeGrant.End(IdOf(grant)));
                 _model = _model with { EndedGrants = _model.EndedGrants.Add(grant) };
                 break;
             case 5:
                 _model = _model with { IsFrozen = _random.Next(3) == 0 };
                 break;
-            case 6 when newest?.Coins.Length > 2:
+            case 6 when newest?.Amount > 2:
                 var transfers = _reservations.Single(one => one.Id == newest.Id).Transfers;
                 await client.CaptureAsync(Bank, new(id, newest.Id, [.. transfers.Select((_, i) => new Amount(i == 0 ? 2u : 0u))]));
                 _model = _model.Capture(newest, 2);
@@ -151,9 +156,9 @@ public sealed class CardWalkTests : IDisposable
         await client.ChangeAccountAsync(Bank, new(Ada, null) { Status = _model.IsFrozen ? AccountStatus.Frozen : AccountStatus.Open });
         var read = await client.ReadAccountsAsync(Bank, [Ada, Far]);
         Assert.Equal(
-            (_step, _model.Available, _model.Reserved, _model.Granted.Count),
+            (_step, _model.Available, _model.Reserved, _model.Left),
             (_step, (int)read[0].Available, (int)read[0].DebitsPending.Value, read[0].Grants?.Sum(one => (int)one.Left.Value) ?? 0));
-        Assert.Equal(_model.Open.Where(one => one.Payee == Far).Sum(one => one.Coins.Length), (int)read[1].CreditsPending.Value);
+        Assert.Equal(_model.Open.Where(one => one.Payee == Far).Sum(one => one.Amount), (int)read[1].CreditsPending.Value);
     }
 
     private async Task CompareReadersAsync(RunningServer server, SynodClient client)
@@ -172,7 +177,7 @@ public sealed class CardWalkTests : IDisposable
         Assert.Equal(ExitCode.Ok, (await server.RunAsync("mirror", "--once", "--to", _directory["bank.db"])).Code);
         Assert.Equal(voids, (await MirroredAsync("id, replaced_by from transactions where status = 'voided'")).ToHashSet());
         Assert.Equal([totals], await MirroredAsync($"balance, debits_pending from balances where account = '{Ada}'"));
-        Assert.Equal([$"{_model.Granted.Count}"], await MirroredAsync("sum(remaining) from grants"));
+        Assert.Equal([$"{_model.Unspent}"], await MirroredAsync("sum(remaining) from grants"));
     }
 
     private Task<IReadOnlyList<string>> MirroredAsync(string query) => MirroredTables.ReadAsync(_directory["bank.db"], "select " + query);

@@ -21,7 +21,16 @@ public sealed class MirroredGrantTests : IDisposable
         from grants order by transaction_id
         """;
 
+    // Only in this format does a reservation have draws of its own.
+    private const int WithDraws = 12;
+
     private static readonly string[] AfterHold =
+    [
+        "ada:credits|EUR/2|pack|ada:gifts|2099-01|2099-06|200|200|0|0|0",
+        "ada:credits|EUR/2|plan|ada:gifts|2099-03|ended|100|70|0|0|0",
+    ];
+
+    private static readonly string[] AfterHoldWithDraws =
     [
         "ada:credits|EUR/2|pack|ada:gifts|2099-01|2099-06|200|20|180|0|0",
         "ada:credits|EUR/2|plan|ada:gifts|2099-03|ended|100|0|70|0|0",
@@ -42,15 +51,18 @@ public sealed class MirroredGrantTests : IDisposable
     [Fact]
     public Task In_SQLite_grants_follow_holds_changes_and_charges() => AssertLifeAsync(File, ReadAsync, older: null);
 
-    [Fact]
-    public Task In_SQLite_an_older_mirror_gets_the_grants_of_its_old_blocks() => AssertLifeAsync(File, ReadAsync, WithoutGrants);
+    [Theory]
+    [InlineData(null)]
+    [InlineData(WithDraws)]
+    public Task In_SQLite_an_older_mirror_gets_the_grants_of_its_old_blocks(int? maxFormat) =>
+        AssertLifeAsync(File, ReadAsync, WithoutGrants, maxFormat);
 
     [FactIf(Has.Postgres)]
     [Trait("Tier", "Long")]
     public async Task In_PostgreSQL_a_new_and_an_older_mirror_have_the_same_grants()
     {
         var postgres = await SharedPostgresServer.NewDatabaseAsync();
-        await AssertLifeAsync(postgres.Connection, sql => postgres.ReadAsync("set search_path to bank; " + sql), WithoutGrants);
+        await AssertLifeAsync(postgres.Connection, sql => postgres.ReadAsync("set search_path to bank; " + sql), WithoutGrants, WithDraws);
     }
 
     [Fact]
@@ -124,10 +136,10 @@ public sealed class MirroredGrantTests : IDisposable
         Assert.Equal(AfterChargeback, await ReadAsync(Grants));
     }
 
-    private async Task AssertLifeAsync(string to, Func<string, Task<IReadOnlyList<string>>> read, string? older)
+    private async Task AssertLifeAsync(string to, Func<string, Task<IReadOnlyList<string>>> read, string? older, int? maxFormat = null)
     {
-        await using var server = await StartAsync(to);
-        Assert.Equal(AfterHold, await read(Grants));
+        await using var server = await StartAsync(to, maxFormat);
+        Assert.Equal(maxFormat == WithDraws ? AfterHoldWithDraws : AfterHold, await read(Grants));
         if (older is not null)
         {
             await read(older);
@@ -138,19 +150,19 @@ public sealed class MirroredGrantTests : IDisposable
         await MirrorAsync(server, to);
 
         Assert.Equal(AfterChargeback, await read(Grants));
+        string[] reserved = maxFormat == WithDraws ? ["job|pack|1|180", "job|plan|1|100"] : [];
         Assert.Equal(
-            ["job|pack|1|180", "job|plan|1|100", "part|plan|0|30", "job|plan|0|30"],
+            [.. reserved, "part|plan|0|30", "job|plan|0|30"],
             await read("""
                 select changed_by, transaction_id, pending, amount from grant_changes where reservation = 'job'
                 order by position, transaction_id
                 """));
     }
 
-    // A job holds all of the plan, which has ended, and a part of the extended pack. It has captured 30.
-    private async Task<RunningServer> StartAsync(string to)
+    // A job needs all of the plan, which has ended, and a part of the extended pack. It has captured 30.
+    private async Task<RunningServer> StartAsync(string to, int? maxFormat = null)
     {
-        // Only in format 12 does a reservation have draws of its own.
-        var server = await RunningServer.StartAsync(new ServerOptions(_directory.Data, "http://127.0.0.1:0") { MaxFormat = 12 });
+        var server = await RunningServer.StartAsync(new ServerOptions(_directory.Data, "http://127.0.0.1:0") { MaxFormat = maxFormat });
         await RunAsync(
             server, "ledger create bank --shards 4 --together 1", "account open ada:gifts --asset EUR/2 --overdraft unlimited",
             "account open ada:credits --asset EUR/2", "account open ada:sales --asset EUR/2", "account open sales --asset EUR/2",
