@@ -73,7 +73,8 @@ public class PassingAccountTests
     [Fact]
     public void The_auditor_lets_only_even_reservations_pass_and_only_through_a_limit()
     {
-        var shard = Open();
+        // The payment begins the day, which the forged entries need.
+        var shard = Open().Have(Chat("paid", 1, 1) with { Pending = null });
         shard.Commit();
 
         Assert.Null(shard.AuditFaultOf([Reserved(20, 20)]));
