@@ -72,8 +72,8 @@ promise('each kind of transaction names its own actions', async ({ visit }) => {
   }
 
   for (const [id, ...buttons] of [
-    ['back', 'Undo this refund'], ['again', 'Refund'], ['waiting', 'Post', 'Void'], ['gift', 'Take back'], ['taken', 'Undo this reversal'],
-    ['closing', 'Reverse', 'Correct'],
+    ['back', 'Undo this refund'], ['again', 'Refund'], ['waiting', 'Post', 'Void'], ['gift', 'Take back', 'Correct'],
+    ['taken', 'Undo this reversal'], ['closing', 'Reverse', 'Correct'],
   ]) {
     await read(page, `${at}/transactions/${id}`);
     assert.deepEqual(await page.locator('[aria-haspopup=dialog]').allInnerTexts(), [...buttons, 'Update metadata']);
