@@ -83,7 +83,7 @@ class Order {
     await this.act(this.newest, 'Refund', cents, `Refund ${euros(cents)}`, () => this.user.fill('Reason', 'Returned'));
     for (const one of (await this.reversals()).filter(({ id }) => !before.some(old => old.id === id))) {
       this.undoable.set(one.id, Number(one.transfers[0].amount));
-      const isOfCharge = (await open.send('GET', `${this.at}/transactions/${one.reverses}`)).reverses === null;
+      const isOfCharge = (await open.send('GET', `${this.at}/transactions/${encodeURIComponent(one.reverses)}`)).reverses === null;
       this.everRefunded += isOfCharge ? Number(one.transfers[0].amount) : 0;
     }
 
