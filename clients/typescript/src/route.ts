@@ -38,9 +38,9 @@ export class Route {
   async *files(query: object): AsyncGenerator<string, void> {
     let route: Route | undefined = this.with(query);
     while (route) {
-      const { text, link }: Answer = await route.send('GET', undefined, false);
-      yield text;
-      const next = /<(\?[^>]*)>; rel="next"/.exec(link ?? '')?.[1];
+      const answer: Answer = await route.send('GET', undefined, false);
+      yield answer.text;
+      const next = /<(\?[^>]*)>; rel="next"/.exec(answer.link ?? '')?.[1];
       route = next === undefined ? undefined : new Route(this.transport, this.path + next, this.signal);
     }
   }
