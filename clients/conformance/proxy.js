@@ -55,8 +55,8 @@ async function handle(proxy, machine, incoming, response) {
   const headers = Object.fromEntries(Object.entries(incoming.headers).filter(([name]) => FORWARDED.includes(name)));
   async function forward(text = request.text) {
     const [reply] = await once(send(url, { method: request.method, headers, agent: false }).end(text), 'response');
-    const { 'content-type': type, 'retry-after': retryAfter } = reply.headers;
-    const answer = { status: reply.statusCode, type, retryAfter, text: await textOf(reply) };
+    const { 'content-type': type, 'retry-after': retryAfter, link } = reply.headers;
+    const answer = { status: reply.statusCode, type, retryAfter, link, text: await textOf(reply) };
     proxy.violations.push(...violationsOf(request, answer));
     return answer;
   }
@@ -64,8 +64,9 @@ async function handle(proxy, machine, incoming, response) {
   proxy.requests.push(request);
   const answer = await (proxy.faults.shift() ?? pass)({ request, response, machine, forward });
   if (answer) {
-    const { status = 200, type = 'application/json', retryAfter, text } = answer;
-    response.writeHead(status, { 'Content-Type': type, ...retryAfter !== undefined && { 'Retry-After': retryAfter } }).end(text);
+    const { status = 200, type = 'application/json', retryAfter, link, text } = answer;
+    const optional = { ...retryAfter !== undefined && { 'Retry-After': retryAfter }, ...link && { Link: link } };
+    response.writeHead(status, { 'Content-Type': type, ...optional }).end(text);
   }
 }
 

@@ -29,7 +29,7 @@ internal static class Commands
     {
         Metadata = MetadataOf(json),
         Reference = json.Get<Reference>("reference"),
-        Pending = json?["timeout"] is null ? null : new PendingTerms(json.Get<long>("timeout")),
+        Pending = PendingOf(json),
         EffectiveAt = json.Get<DateTimeOffset?>("effectiveAt") is { } time ? Timestamp.From(time) : null,
         Expiries = ExpiriesOf(json!["transfers"]!.AsArray()),
         Replaces = json.Get<TransactionId?>("replaces"),
@@ -65,6 +65,16 @@ internal static class Commands
         ("void", var json) => new VoidPending(json.Get<TransactionId>("transaction")),
         var (_, json) => Reverse(json!["transaction"], json),
     };
+
+    private static PendingTerms? PendingOf(JsonNode? json)
+    {
+        if (json.Get<DateTimeOffset?>("postAt") is { } time)
+        {
+            return new PendingTerms(null) { PostAt = Timestamp.From(time) };
+        }
+
+        return json?["timeout"] is null ? null : new PendingTerms(json.Get<long>("timeout"));
+    }
 
     private static ValueList<TransferExpiry>? ExpiriesOf(JsonArray transfers)
     {
