@@ -148,10 +148,15 @@ internal sealed partial class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>Starts a server that has so much memory for its objects, as one has in a small container.</summary>
-    public static async Task<ServerProcess> StartWithLittleMemoryAsync(string data, int mebibytes)
+    /// <param name="hasSmallGen0">True to give new objects a sixteenth of the heap, as docs/reference/limits.md advises.</param>
+    public static async Task<ServerProcess> StartWithLittleMemoryAsync(string data, int mebibytes, bool hasSmallGen0 = false)
     {
         var command = Command(data, []);
         command.Environment["DOTNET_GCHeapHardLimit"] = (mebibytes << 20).ToString("x", CultureInfo.InvariantCulture);
+        if (hasSmallGen0)
+        {
+            command.Environment["DOTNET_GCGen0MaxBudget"] = ((mebibytes << 20) / 16).ToString("x", CultureInfo.InvariantCulture);
+        }
 
         // The .runsettings file sets a youngest generation larger than this whole heap. With both, .NET's collector crashes now and then.
         command.Environment.Remove("DOTNET_GCgen0size");

@@ -58,7 +58,8 @@ public sealed class BusyMonthTests(ITestOutputHelper output) : IDisposable
             await loaded.StopAsync();
         }
 
-        await using var server = await ServerProcess.StartWithLittleMemoryAsync(_scratch["data"], mebibytes: 64);
+        // A larger heap would only fill with garbage. This one holds less than a quarter of the statement.
+        await using var server = await ServerProcess.StartWithLittleMemoryAsync(_scratch["data"], mebibytes: 48, hasSmallGen0: true);
         await server.UntilReadyAsync();
         using var get = Start(["statement", "get", "credits", .. January, "--server", server.Url]);
         using var verify = Start(["statement", "verify", "/dev/stdin", "--key", Keys, "--account", "credits", .. January]);
@@ -79,6 +80,7 @@ public sealed class BusyMonthTests(ITestOutputHelper output) : IDisposable
         var errors = await get.StandardError.ReadToEndAsync() + await verify.StandardError.ReadToEndAsync();
 
         output.WriteLine($"A statement of {bytes} bytes. Peak bytes of the server, of get and of verify: {string.Join(", ", peaks)}.");
+        Assert.False(server.HasEnded, server.LastLines);
         Assert.Matches($@"(?s)verified\s+yes.*postings\s+{Chats}\b", report + errors);
         Assert.All(peaks, peak => Assert.InRange(peak, 1, MaxBytes));
     }
