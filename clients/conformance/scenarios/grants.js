@@ -92,8 +92,10 @@ export default [{
     await send('POST', '/accounts', { id: 'ada:gifts', asset: 'EUR/2', overdraft: 'unlimited' });
     await send('POST', '/transactions', { id: 'a', transfers: [{ ...grant('a', '30').transfers[0], debit: 'ada:gifts' }] });
     const [keys, grantChanges] = [await gives(['keys']), [change('drawn', 'a', '5')]];
-    for (const [id, terms] of [['submit', {}], ['reserve', { timeout: 3600 }]]) {
-      await gives([`transactions.${id}`, { ...payment(id, '5', 'ada', 'bank'), ...terms }], { grantChanges });
+    await gives(['transactions.submit', payment('paid', '5', 'ada', 'bank')], { grantChanges });
+    await gives(['transactions.reserve', { ...payment('job', '5', 'ada', 'bank'), timeout: 3600 }], { grantChanges: null });
+    await gives(['transactions.post', 'job'], { resolution: { grantChanges } });
+    for (const id of ['paid', 'job']) {
       await gives(['verifyReceipt', await gives(['transactions.receipt', id]), keys], { legs: 1, entry: { grantChanges } });
     }
   },
