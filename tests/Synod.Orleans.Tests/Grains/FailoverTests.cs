@@ -85,7 +85,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     public async Task A_silo_whose_index_fails_is_demoted_and_one_that_cannot_be_demoted_leaves()
     {
         var load = new Load(_cluster, "t");
-        await load.RunThroughAsync(each: 10, () => FillDiskAsync(_leader));
+        await load.RunThroughAsync(each: 10, FillDiskOfLeaderAsync);
         Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_follower).Demoted);
         await Eventually.TrueAsync(() => Follows(_leader) && !Get<SiloShards>(_leader).Health.FollowsAll);
 
@@ -111,7 +111,7 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
             warning => warning.Contains("has stopped, so a failover would be slow", StringComparison.Ordinal)));
         IndexOf(_follower).BeforeAppend = () => Task.CompletedTask;
 
-        await new Load(_cluster, "u").RunThroughAsync(each: 10, () => FillDiskAsync(_leader));
+        await new Load(_cluster, "u").RunThroughAsync(each: 10, FillDiskOfLeaderAsync);
 
         Assert.Equal([_leader.SiloAddress], Get<ShardLocations>(_follower).Demoted);
     }
@@ -234,6 +234,13 @@ public sealed class FailoverTests : IAsyncLifetime, IDisposable
     private static Task<IReadOnlyList<CommandResult>> PayAsync(InProcessSiloHandle silo, string id) => Eventually.ReadAsync(
         () => Get<ILedgerService>(silo).SubmitAsync(LedgerCluster.Bank, [LedgerCluster.Pay(id, "world", "a", 1)], default).AsTask(),
         results => results is [CommandResult.Done]);
+
+    // A busy leader indexes its blocks in groups, so it acknowledges some more payments before it first writes to the full disk.
+    private async Task FillDiskOfLeaderAsync()
+    {
+        await FillDiskAsync(_leader);
+        await Eventually.TrueAsync(() => Get<ShardLocations>(_follower).Demoted.Contains(_leader.SiloAddress));
+    }
 
     // A resting standby would read fewer blocks only after a minute.
     private async Task PayUntilPushedAsync()
