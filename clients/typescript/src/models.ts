@@ -1328,7 +1328,7 @@ export interface CorrectRequest {
   /** True if its debits pass debit limits and do not count, as for a correction. Funds are still checked. It needs write. */
   pastLimits?: boolean | null;
   /** True to get the outcome without changing anything. */
-  preview?: boolean | null;
+  preview?: boolean;
 }
 
 /** The query parameters of the operation GetAccounts. */

@@ -30,7 +30,8 @@ internal static class BillingInput
             "True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft.")
         .Optional("effectiveAt", FieldTypes.Date, (settlement, date) => settlement with { EffectiveAt = date }, EffectiveDates.Request);
 
-    public static readonly FieldTable<CorrectionBody> Correct = new FieldTable<CorrectionBody>("What an order should have charged.")
+    public static readonly FieldTable<CorrectionBody> Correct =
+        new FieldTable<CorrectionBody>("What an order should have charged.") { NeverNull = ["preview"] }
         .Required("transfers", Transfers, (body, transfers) => body with { Asked = body.Asked with { Transfers = transfers } },
             "The correct transfers of the whole order, without deducting its refunds.")
         .Optional("revision", FieldTypes.Revision, (body, revision) => body with { Asked = body.Asked with { Revision = revision } },
@@ -63,7 +64,13 @@ internal static class BillingInput
     public static CorrectionBody ReadCorrection(ref Utf8JsonReader json, InputErrors errors, LedgerDates dates, TransactionId transaction)
     {
         var body = new CorrectionBody(new CorrectTransaction(transaction, []), IsPreview: false);
-        if (Correct.TryRead(ref json, errors, ref body, out var fields, new(dates)) && !errors.Any && body.Asked.Problem() is { } problem)
+        if (!Correct.TryRead(ref json, errors, ref body, out var fields, new(dates)))
+        {
+            return body;
+        }
+
+        fields.RefuseNull("preview", "apply the correction");
+        if (!errors.Any && body.Asked.Problem() is { } problem)
         {
             fields.Refuse("transfers", problem);
         }

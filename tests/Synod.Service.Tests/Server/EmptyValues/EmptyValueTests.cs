@@ -33,6 +33,8 @@ public sealed class EmptyValueTests
         ("ImportKeys.changes", "[]", ""),
         (".overdraft", "\"0\"", "\"overdraft\":\"0\""),
         (".debitLimits[0].amount", "\"0\"", "\"amount\":\"0\""),
+        ("SettleTransaction.price", "\"0\"", "\"status\":\"voided\""),
+        ("SettleTransaction.amounts[0]", "\"0\"", "\"status\":\"voided\""),
         (".extra", "\"0\"", "\"extra\":\"0\""),
         (".atLeast", "\"0\"", "\"atLeast\":\"0\""),
         (".crosses", "\"0\"", "\"crosses\":\"0\""),

@@ -68,7 +68,7 @@ internal static class WriteSamples
         new("CloseBooks", "{'before': '2024'}"),
         new("ChangeAccount", $"{{'overdraft': '5', 'status': 'frozen', 'metadata': {{'k': 'v'}}, 'debitLimits': [{Limit}]}}", "bob"),
         new("ChangeAccount", "{'revision': 1, 'thisPeriod': {'per': 'month', 'resetsAt': '~', 'extra': '5', 'reset': true}}", "sales"),
-        new("ChangeAccount", $"{{{Thresholds}}}", "bob"),
+        new("ChangeAccount", $"{{'overdraft': '5', {Thresholds}}}", "bob"),
         new("SetChart", $"{{'rules': [{{'accounts': '*', 'asset': 'EUR/2', {Thresholds}}}]}}"),
         new("ChangeAccount", "{'overdraft': '5', 'removeLimits': ['month']}", "sales"),
         new("ChangeTransactionMetadata", "{'metadata': {'k': 'v'}, 'revision': 0}", "top-up"),
