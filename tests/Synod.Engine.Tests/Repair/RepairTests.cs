@@ -147,7 +147,7 @@ public sealed class RepairTests
     }
 
     [Theory]
-    [InlineData(false, "acceptor 1: 2 votes missing, 1 outdated, mended")]
+    [InlineData(false, "acceptor 1: 3 votes missing, 1 outdated, mended")]
     [InlineData(true, "acceptor 3: 1 vote damaged, mended")]
     public async Task Metadata_that_an_absent_acceptor_kept_is_erased_there_and_comes_back_nowhere(bool isAnotherDamaged, string summary)
     {
