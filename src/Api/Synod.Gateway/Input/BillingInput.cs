@@ -70,6 +70,11 @@ internal static class BillingInput
         }
 
         fields.RefuseNull("preview", "apply the correction");
+        if (errors.TakeAmbiguity() is { } ambiguity)
+        {
+            fields.Refuse("preview", ambiguity);
+        }
+
         if (!errors.Any && body.Asked.Problem() is { } problem)
         {
             fields.Refuse("transfers", problem);
