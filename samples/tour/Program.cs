@@ -53,6 +53,12 @@ await client.CaptureAsync(shop, new CapturePending(parcel, TransactionId.Parse("
 var voided = await client.VoidAsync(shop, TransactionId.Parse("order-3"));
 Console.WriteLine($"order-3 is {voided.Value.Status}.");
 
+// Settle a reservation at its real price, which may be higher.
+var job = TransactionId.Parse("job-1");
+var quote = new Transfer(Debit: ada, Credit: sales, euro.ToAmount(2.00m));
+await client.SubmitAsync(shop, new SubmitTransaction(job, quote) { Pending = new PendingTerms(TimeoutSeconds: 600) });
+await client.SettleAsync(shop, new SettlePending(job, Price: euro.ToAmount(2.40m)));
+
 // Refund a part.
 var refund = new ReverseTransaction(TransactionId.Parse("order-2-refund-1"), reverses: TransactionId.Parse("order-2"))
 {

@@ -22,8 +22,8 @@ public partial interface ISynodClient
     /// <example>
     /// <code>
     /// var job = TransactionId.Parse("job-1");
-    /// var estimate = new Transfer(Debit: ada, Credit: sales, euro.ToAmount(2.00m));
-    /// await client.SubmitAsync(shop, new SubmitTransaction(job, estimate) { Pending = new PendingTerms(TimeoutSeconds: 600) });
+    /// var quote = new Transfer(Debit: ada, Credit: sales, euro.ToAmount(2.00m));
+    /// await client.SubmitAsync(shop, new SubmitTransaction(job, quote) { Pending = new PendingTerms(TimeoutSeconds: 600) });
     /// await client.SettleAsync(shop, new SettlePending(job, Price: euro.ToAmount(2.40m)));
     /// </code>
     /// </example>
