@@ -3,7 +3,7 @@ using Synod.Client;
 
 namespace Synod.Cli;
 
-/// <summary>A debit limit as a person types it, such as <c>week=100.00,start=7,warn=50+80</c>. It may name only some of its parts.</summary>
+/// <summary>A debit limit as a person types it, such as <c>week=100.00,start=7,warn=50+80</c>. It may leave parts out.</summary>
 internal sealed record TypedLimit(LimitPeriod Per)
 {
     private const string None = "none";

@@ -159,7 +159,8 @@ internal sealed partial class AuditBooks
             var released = SumOf(debits) - SumOf(spent[debits.Key]);
             foreach (var limit in LimitsOf(debits.Key, entry.Timestamp))
             {
-                var (usedBefore, postedBefore) = (limit.Used, limit.Posted);
+                var usedBefore = limit.Used;
+                var postedBefore = limit.Posted;
                 limit.Counted.Remove(id, out var counted);
                 var givenBack = BigInteger.Min(released, counted);
                 if (entry is PendingVoided { ReplacedBy: not null })

@@ -16,7 +16,4 @@ internal static class EstimateSwitch
 
     /// <summary>True for the entry that sets it.</summary>
     public static bool IsSetBy(SettingChanged entry) => entry is { Name: Name, Value: All or Later };
-
-    /// <summary>True if a shard with these settings has it.</summary>
-    public static bool IsOn(SettingBook settings) => settings.GetValueOrDefault(Name)?.Value is All or Later;
 }

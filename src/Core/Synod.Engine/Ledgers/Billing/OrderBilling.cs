@@ -173,7 +173,8 @@ internal sealed class OrderBilling(LedgerShards ledger)
     /// <summary>Adds the settlement after a timeout, and the corrections. Those are found by their ids, and may be on any shard.</summary>
     private async ValueTask<OrderHistory> WithLaterStepsAsync(OrderHistory order, CancellationToken cancellationToken)
     {
-        var (first, newest) = (order.First.Creation.Id, order.Newest.Creation.Id);
+        var first = order.First.Creation.Id;
+        var newest = order.Newest.Creation.Id;
         if (order.Newest.Status == TransactionStatus.Expired && await FindAsync(StepIds.ForSettlement(newest)) is { } late)
         {
             order = order with { Steps = [.. order.Steps, late] };

@@ -8,7 +8,7 @@ namespace Synod.Ledger;
 internal readonly struct EstimateRules(BlockOverlay block)
 {
     /// <summary>True once the shard has its <see cref="EstimateSwitch"/>.</summary>
-    public bool AreOn => EstimateSwitch.IsOn(block.Settings);
+    public bool AreOn => block.Settings.HasEstimateSwitch;
 
     private PendingOverlay Pendings => block.Pendings;
 

@@ -19,6 +19,9 @@ internal sealed record SettingBook(
     /// <summary>The number of all settings.</summary>
     public int Count => General.Count + FreezeNotes.Count;
 
+    /// <summary>True if the shard has its <see cref="EstimateSwitch"/>.</summary>
+    public bool HasEstimateSwitch => GetValueOrDefault(EstimateSwitch.Name)?.Value is EstimateSwitch.All or EstimateSwitch.Later;
+
     /// <summary>A setting that is known to exist.</summary>
     public Setting this[string name] => PartWith(name)[name];
 

@@ -429,7 +429,7 @@ public sealed class ShardState
         }
     }
 
-    private UInt128 EstimatedOf(AccountId holder) => EstimateSwitch.IsOn(SettingBook) && TryGetAccount(holder, out var account)
+    private UInt128 EstimatedOf(AccountId holder) => SettingBook.HasEstimateSwitch && TryGetAccount(holder, out var account)
         ? account.Totals.DebitsPending.Value - PendingBook.ParticularDebitsOf(holder)
         : 0;
 

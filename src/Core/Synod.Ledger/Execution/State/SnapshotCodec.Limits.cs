@@ -73,7 +73,11 @@ public static partial class SnapshotCodec
                     throw reader.Fault("a debit limit counts a period that the shard has not begun");
                 }
 
-                counter = isExtended ? ReadExtendedState(ref reader, counter, changed.Change.Revision) : counter;
+                if (isExtended)
+                {
+                    counter = ReadExtendedState(ref reader, counter, changed.Change.Revision);
+                }
+
                 counters[number] = version >= OfFormat13 ? ReadWarningState(ref reader, counter) : counter;
             }
 
