@@ -6,13 +6,13 @@ namespace Synod.Testing.Tests;
 [Trait("Tier", "Thorough")]
 public class TourTests
 {
-    // Ada tops up 100.00, pays 25.00 and 15.00, gets 5.00 back, and pays a fee of 2.00.
+    // Ada tops up 100.00, pays 25.00, 15.00 and 2.40, gets 5.00 back, and pays a fee of 2.00.
     private const string Expected = """
         Ada cannot afford order-1.
         order-3 is Voided.
         fee-1: done
         fee-2: insufficient-funds
-        Ada can spend 63.00 EUR.
+        Ada can spend 60.60 EUR.
         top-up-1 is Posted.
         The receipt proves a TransactionPosted entry.
 
