@@ -35,8 +35,8 @@ class Order {
   /** The refunds that were not undone, each with its amount. */
   undoable = new Map();
 
-  constructor(page, ledger, random) {
-    Object.assign(this, { page, random, user: plain(page), at: `/ledgers/${ledger}` });
+  constructor(page, ledger, shards, random) {
+    Object.assign(this, { page, shards, random, user: plain(page), at: `/ledgers/${ledger}` });
   }
 
   moves() {
@@ -102,7 +102,8 @@ class Order {
   }
 
   async correct() {
-    const [old, least] = [this.charged, this.everRefunded + 1];
+    // Across shards, a correction can refund only one charge. One cent never needs more.
+    const [old, least] = [this.charged, Math.max(this.everRefunded + 1, this.shards > 1 ? this.charged - 1 : 0)];
     const wanted = old > least && this.random(0, 1) === 0 ? this.random(least, old - 1) : old + this.random(1, 5_00);
     await this.act(this.newest, 'Correct', wanted, `Correct to ${euros(wanted)}`);
     this.charged = wanted;
@@ -176,12 +177,12 @@ class Order {
 
 /** The seed also chooses the shards, the end, and whether the order has a reference. Returns the moves that it made. */
 async function walk(page, seed) {
-  const [name, reference] = [`walk-${seed}`, seed % 2 === 0 ? `ORD-${seed}` : ''];
-  const pay = await newLedger(name, { shards: seed % 4 < 2 ? 1 : 4 });
+  const [name, reference, shards] = [`walk-${seed}`, seed % 2 === 0 ? `ORD-${seed}` : '', seed % 4 < 2 ? 1 : 4];
+  const pay = await newLedger(name, { shards });
   await open.send('POST', `/ledgers/${name}/accounts`, ['buyer', 'seller'].map(id => ({ id, asset: 'EUR/2', overdraft: 'unlimited' })));
   await pay('order', '', { pending: {}, reference, transfers: [move('buyer', 'seller', 100_00)] });
 
-  const [order, made, end] = [new Order(page, name, randomOf(seed)), [], ENDS[seed % 3 % 2]];
+  const [order, made, end] = [new Order(page, name, shards, randomOf(seed)), [], ENDS[seed % 3 % 2]];
   while (made.length < STEPS) {
     // A move that the walk has not made yet comes first, and an end of the reservation last.
     const possible = order.moves().filter(one => !ENDS.includes(one) || (made.length > 5 && one === end));
