@@ -3,7 +3,7 @@
 
 import { path, Problem, send } from '../api.js';
 import { fact, h } from '../dom.js';
-import { amount, figure, moneyText, period } from '../format.js';
+import { amount, dayOf, figure, moneyText, period } from '../format.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
 import { lapsesOf, netDebits, paidBy, sidesOf } from '../payment.js';
@@ -82,7 +82,7 @@ export const transfers = (moves, title = 'Amount') => table('table', [
 ], moves);
 
 /** @param {Expected} expected */
-export const summary = ({ moves, isVoided, day, reference, metadata = {} }) => [
+export const summary = ({ moves, isVoided, pending, day = pending?.postAt && dayOf(pending.postAt), reference, metadata = {} }) => [
   transfers(moves, isVoided ? 'Released' : 'Amount'),
   h('dl.facts', fact('Date', day ? period(day) : 'now'), reference && fact('Reference', reference),
     Object.entries(metadata).map(([key, value]) => fact(key, value))),

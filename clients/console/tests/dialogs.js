@@ -94,10 +94,14 @@ const DIALOGS = [
   },
   { press: 'Unfreeze', at: `accounts/${ADA}`, given: [freeze(ADA)], read: get(`/accounts/${ADA}`), has: { status: 'open' } },
   {
-    press: 'Give credit', at: `accounts/${ADA}`, fields: { Amount: '4.50', Reason: 'Late', 'Paid by': 'costs:fees', Expires: EXPIRY },
-    shows: [`costs:fees ${ADA}`, '1 Mar 2099', '4.50 EUR', 'reason Late'],
+    press: 'Give credit', at: `accounts/${ADA}`,
+    fields: { Amount: '4.50', Reason: 'Late', 'Paid by': 'costs:fees', 'Give on': '2099-02-01', Expires: EXPIRY },
+    shows: [`costs:fees ${ADA}`, '1 Mar 2099', '4.50 EUR', 'Date 1 Feb 2099', 'reason Late'],
     read: newest,
-    has: { transfers: [move('costs:fees', ADA, 4_50)], grantChanges: [{ expiresAt: EXPIRES_AT }], metadata: { reason: 'Late' } },
+    has: {
+      transfers: [move('costs:fees', ADA, 4_50)], postAt: '2099-01-31T23:00:00.000000Z', grantChanges: [{ expiresAt: EXPIRES_AT }],
+      metadata: { reason: 'Late' },
+    },
   },
   {
     press: 'New transaction', at: 'accounts/bank',
