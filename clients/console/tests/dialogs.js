@@ -14,7 +14,10 @@ const [DAY, MIDNIGHT] = ['2025-12-05', '2025-12-04T23:00:00.000000Z'];
 const [EXPIRY, EXPIRES_AT] = ['2099-03-01', '2099-02-28T23:00:00.000000Z'];
 
 const submit = (id, more, ...transfers) => shop => shop.send('POST', '/transactions', { id, transfers, ...more });
-const giveGrant = submit('gift', {}, { ...move('costs:fees', ADA, 5_00), expiresAt: '2098-01-01' });
+
+// The shop's open reservation would need the whole grant, and leave nothing of it to list.
+const giveGrant = shop => shop.send('POST', '/transactions/preorder/void')
+  .then(() => submit('gift', {}, { ...move('costs:fees', ADA, 5_00), expiresAt: '2098-01-01' })(shop));
 const schedule = submit('payout', { pending: { postAt: '2099-01-01' } }, move(ADA, 'bank', 3_00));
 const freeze = id => shop => shop.send('PATCH', `/accounts/${id}`, { status: 'frozen' });
 const limit = shop => shop.send('PATCH', `/accounts/${ADA}`, { debitLimits: [{ per: 'month', amount: '1000' }] });
