@@ -42,7 +42,7 @@ public class EstimateWalkTests
         private readonly TestShard _twin = Open();
 
         // The remaining amount of each open estimate.
-        private readonly OrderedDictionary<string, ulong> _open = [];
+        private readonly SortedDictionary<string, ulong> _open = new(StringComparer.Ordinal);
         private readonly List<string> _payments = [];
         private readonly List<long> _expiries = [];
         private long _now = 2;
@@ -98,7 +98,7 @@ public class EstimateWalkTests
             }
         }
 
-        private string PickOpen() => _open.GetAt(_random.Next(_open.Count)).Key;
+        private string PickOpen() => _open.Keys.ElementAt(_random.Next(_open.Count));
 
         private void Post(string estimate)
         {
