@@ -44,7 +44,7 @@ public class AccountGrantsTests
             foreach (var estimated in new[] { (uint)random.Next(20), (uint)random.Next(20) })
             {
                 var claimed = grants.Where(one => one.IsUsable).SelectMany(one => Enumerable.Repeat(one, (int)one.Left.Value))
-                    .Take((int)estimated).CountBy(one => one).ToDictionary();
+                    .Take((int)estimated).GroupBy(one => one, (key, same) => KeyValuePair.Create(key, same.Count())).ToDictionary();
                 var expected = grants.Select(one => (one.ExpiresAt, Left: (int)one.Left.Value - claimed.GetValueOrDefault(one))).ToArray();
 
                 Assert.Equal(expected, grants.ShownBeside(estimated).Select(one => (one.ExpiresAt, (int)one.Left.Value)));
