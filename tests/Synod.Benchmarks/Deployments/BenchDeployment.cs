@@ -32,7 +32,7 @@ internal enum DeploymentKind
     OwnSilos,
 }
 
-/// <summary>What a deployment has besides its kind and its build.</summary>
+/// <summary>The settings of a deployment, other than its kind and its build.</summary>
 /// <param name="Directory">The parent of its stores; null for the system's temporary directory.</param>
 internal sealed record DeploymentOptions(string? Directory)
 {
