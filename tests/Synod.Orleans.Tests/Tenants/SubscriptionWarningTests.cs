@@ -132,7 +132,18 @@ public sealed class SubscriptionWarningTests
         await tenants.SignUpAndPayAsync(2, "old");
         await tenants.Cluster.StopSiloAsync(earlier);
         var slowGrain = new TaskCompletionSource();
-        tenants.App.BeforeBatch = (key, _) => key.StartsWith("tenant-2", StringComparison.Ordinal) ? Task.CompletedTask : slowGrain.Task;
+        var slowCall = new TaskCompletionSource();
+        tenants.App.BeforeBatch = (key, _) =>
+        {
+            // If the second tenant caught up before the first is known to be behind, there would be two lags, each with a line in the log.
+            if (key.StartsWith("tenant-2", StringComparison.Ordinal))
+            {
+                return slowCall.Task;
+            }
+
+            slowCall.TrySetResult();
+            return slowGrain.Task;
+        };
         tenants.Subscribe = silo => _ = name.Contains('*', StringComparison.Ordinal)
             ? silo.AddSynodSubscriptions<IBatchWatcher>("tenant-", OfWallets)
             : silo.AddSynodSubscription<IBatchWatcher>("tenant-1", OfWallets);
