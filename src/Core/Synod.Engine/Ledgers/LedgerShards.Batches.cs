@@ -37,7 +37,7 @@ public sealed partial class LedgerShards
             var results = await RunTogetherAsync(items, routes, ids, submitOptions).WaitAsync(cancellationToken);
             if (!results.Any(CommandSender.IsTermOver) || time.GetElapsedTime(start) >= options.SubmitTimeout)
             {
-                return preview ? results : await WarnOfRefusalsAsync(new(results));
+                return preview ? results : await WarnOfRefusalsAsync(new(results), cancellationToken);
             }
 
             await Task.Delay(IdRegister.PauseAfter(losses, options), time, cancellationToken);

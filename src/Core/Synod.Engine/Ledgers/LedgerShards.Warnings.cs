@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Engine.Ports;
 using Synod.Engine.Shards;
 
@@ -9,7 +11,11 @@ namespace Synod.Engine.Ledgers;
 /// </content>
 public sealed partial class LedgerShards
 {
-    private async ValueTask<IReadOnlyList<CommandResult>> WarnOfRefusalsAsync(ValueTask<IReadOnlyList<CommandResult>> submission)
+    /// <summary>Gets a line for each refusal that could not be reported.</summary>
+    public ILogger Log { get; init; } = NullLogger.Instance;
+
+    private async ValueTask<IReadOnlyList<CommandResult>> WarnOfRefusalsAsync(
+        ValueTask<IReadOnlyList<CommandResult>> submission, CancellationToken cancellationToken)
     {
         var results = await submission;
         if (results is CommandResults { HasRefusals: false } or [CommandResult.Done])
@@ -21,19 +27,38 @@ public sealed partial class LedgerShards
             .Select(refused => FinalRefusals.LimitToWarnOf(refused.Why))
             .OfType<AccountDebitLimit>()
             .DistinctBy(limit => (limit.Account, limit.Per));
-        await Task.WhenAll(limits.Select(WarnOfAsync));
+
+        // A caller that gives up gets its results at once, and the warnings go on without it.
+        await Task.WhenAll(limits.Select(WarnOfAsync)).WaitAsync(cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         return results;
     }
 
     private async Task WarnOfAsync(AccountDebitLimit limit)
     {
+        var shard = ShardOf(limit.Account);
         try
         {
-            await ShardOf(limit.Account).RunAsync(new WarnOfRefusal(limit), CancellationToken.None);
+            if (!await shard.RunAsync(new WarnOfRefusal(limit), CancellationToken.None))
+            {
+                NoteMissedWarning(shard, cause: null);
+            }
         }
-        catch (Exception e) when (e is UnavailableException or OutcomeUnknownException or StoreException or NoQuorumException)
+        catch (Exception e)
         {
-            // The caller's results stand, and the limit's next refusal warns.
+            NoteMissedWarning(shard, e);
         }
     }
+
+    private void NoteMissedWarning(IShard shard, Exception? cause)
+    {
+        ShardMetrics.CountMissedWarning();
+        LogMissedWarning(Log, cause, shard.Key);
+    }
+
+    /// <seealso href="docs/operate/runbooks.md#a-shard-does-not-answer"/>
+    [LoggerMessage(
+        EventId = 2224, Level = LogLevel.Warning,
+        Message = "{Shard} may have missed the warning that a debit limit has refused a payment. The limit's next refusal warns.")]
+    private static partial void LogMissedWarning(ILogger log, Exception? cause, ShardKey shard);
 }

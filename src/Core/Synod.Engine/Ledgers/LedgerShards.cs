@@ -71,7 +71,7 @@ public sealed partial class LedgerShards(
 
         return shards is [var only]
             ? only.SubmitAsync(commands, default, cancellationToken)
-            : WarnOfRefusalsAsync(Gatherer.SubmitAsync(commands, cancellationToken));
+            : WarnOfRefusalsAsync(Gatherer.SubmitAsync(commands, cancellationToken), cancellationToken);
     }
 
     // Rejects internal commands, which clients must not submit: the steps of cross-shard transactions, and the commands with which services

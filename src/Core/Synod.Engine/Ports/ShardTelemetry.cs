@@ -100,7 +100,12 @@ internal static class ShardMetrics
     private static readonly Counter<long> Declined = Meter.CreateCounter<long>(
         "synod.link.declined", "{call}", "Calls that took a message of their own, because the link to the other silo was full.");
 
+    private static readonly Counter<long> MissedWarnings = Meter.CreateCounter<long>(
+        "synod.limit.warnings.missed", "{refusal}", "Refusals by a debit limit that could not be reported to the limit's shard.");
+
     public static void CountDeclinedByFullLink() => Declined.Add(1);
+
+    public static void CountMissedWarning() => MissedWarnings.Add(1);
 
     /// <summary>
     /// Adds to the metric of payments that were submitted separately and then batched into a group. A group of only one payment adds

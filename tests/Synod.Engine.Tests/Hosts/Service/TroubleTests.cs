@@ -166,20 +166,6 @@ public sealed class TroubleTests
         return failing;
     }
 
-    private sealed class LevelLog : ILogger
-    {
-        public List<(LogLevel, Exception?)> Lines { get; } = [];
-
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Lines.Add((logLevel, exception));
-    }
-
     private sealed class FailingStore : ICheckpointLog, IAccessStore
     {
         public bool Fails { get; set; } = true;

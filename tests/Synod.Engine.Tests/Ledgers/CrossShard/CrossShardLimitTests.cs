@@ -1,3 +1,5 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Logging;
 using Synod.Ledger;
 using static Synod.Engine.Tests.ShardedBank;
 
@@ -250,6 +252,56 @@ public class CrossShardLimitTests
         Assert.Equal(["refused at 0"], await WarningsAsync(bank));
         await bank.Ledger.SubmitBatchAsync([large with { PastLimits = true }, counted], atomic: true, preview: false, default);
         Assert.Equal(["refused at 0", "90"], await WarningsAsync(bank));
+    }
+
+    [Fact]
+    public async Task A_refusal_that_cannot_be_reported_to_its_shard_shows_in_the_log_and_a_metric()
+    {
+        await using var bank = await StartWarningAsync();
+        var log = new LevelLog();
+        var ledger = new LedgerShards(bank.Ledger.Info, bank.Shards, bank.Options, Simulated.Time) { Log = log };
+        var outage = new UnavailableException(UnavailableReason.Starting, "It has just gone.");
+        bank.Shards[0].BeforeOperation = operation => operation is WarnOfRefusal ? Task.FromException(outage) : Task.CompletedTask;
+        var missed = 0L;
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, self) =>
+        {
+            if (instrument.Name == "synod.limit.warnings.missed")
+            {
+                self.EnableMeasurementEvents(instrument);
+            }
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, _, _) => Interlocked.Add(ref missed, value));
+        listener.Start();
+
+        var results = await ledger.SubmitAsync([AsLeg("large", 500)], default);
+
+        Assert.Equal(Exceeded, Say(results[0]));
+        Assert.Equal([(LogLevel.Warning, outage)], log.Lines);
+        Assert.NotEqual(0, Interlocked.Read(ref missed));
+    }
+
+    [Fact]
+    public async Task A_caller_that_gives_up_during_the_warning_gets_its_refusal()
+    {
+        await using var bank = await StartWarningAsync();
+        using var patience = new CancellationTokenSource();
+        var slowShard = new TaskCompletionSource();
+        bank.Shards[0].BeforeOperation = operation =>
+        {
+            if (operation is WarnOfRefusal)
+            {
+                patience.Cancel();
+                return slowShard.Task;
+            }
+
+            return Task.CompletedTask;
+        };
+
+        var results = await bank.Ledger.SubmitAsync([AsLeg("large", 500)], patience.Token);
+        slowShard.SetResult();
+
+        Assert.Equal(Exceeded, Say(results[0]));
     }
 
     [Fact]

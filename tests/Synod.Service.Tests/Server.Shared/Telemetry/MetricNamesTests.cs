@@ -24,6 +24,9 @@ public sealed partial class MetricNamesTests : IDisposable
     // The terminal writes it to a file: see MirrorTests.
     private const string MirrorGauge = "synod_mirror_up_to_date_timestamp_seconds";
 
+    // Only a shard that fails causes it: see CrossShardLimitTests.
+    private const string MissedWarnings = "synod_limit_warnings_missed_total";
+
     // Only silos have them: see BackPressureTests, ShardLinkTests and SubscriptionWarningTests.
     private static readonly string[] OfSilos =
         ["synod_calls_waiting", "synod_calls_refused_total", "synod_link_declined_total", "synod_subscription_lag_seconds"];
@@ -39,7 +42,7 @@ public sealed partial class MetricNamesTests : IDisposable
         {
             var text = await File.ReadAllTextAsync(Path.Combine(docs, file));
             Assert.NotEmpty(NamePattern().Matches(text));
-            foreach (var name in NamePattern().Matches(text).Select(match => match.Value).Distinct().Except([MirrorGauge, .. OfSilos]))
+            foreach (var name in NamePattern().Matches(text).Select(match => match.Value).Except([MirrorGauge, MissedWarnings, .. OfSilos]))
             {
                 // The text may name a histogram, which is exported with suffixes such as _bucket.
                 Assert.True(Regex.IsMatch(metrics, $"^{name}(_bucket)?{{", RegexOptions.Multiline), $"{file}: {name}");

@@ -407,7 +407,10 @@ public sealed partial class LocalLedgers : LedgerService, IAsyncDisposable
     {
         var shards = Enumerable.Range(0, info.Shards).Select(number => NewShard(info, number)).ToArray();
         var maySleep = shards[0].Sleep is not null;
-        var ledger = new LedgerShards(info, maySleep ? [WakeOnCall(shards[0])] : (IReadOnlyList<IShard>)shards, _options, _ports.Time);
+        var ledger = new LedgerShards(info, maySleep ? [WakeOnCall(shards[0])] : (IReadOnlyList<IShard>)shards, _options, _ports.Time)
+        {
+            Log = _parts.Logs.CreateLogger<LedgerShards>(),
+        };
 
         // The loop outlives the request that wakes the ledger, so it must not inherit that request's tracing context.
         using AsyncFlowControl? flow = maySleep ? ExecutionContext.SuppressFlow() : null;

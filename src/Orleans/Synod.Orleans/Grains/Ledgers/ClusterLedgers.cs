@@ -79,7 +79,7 @@ internal sealed class ClusterLedgers(
         var open = _open.GetOrAdd(info.Name, _ =>
         {
             var all = Enumerable.Range(0, info.Shards).Select(NewShard(info)).ToArray();
-            return new OpenLedger(new LedgerShards(info, all, parts.Options, parts.Ports.Time, register: all[0]));
+            return new OpenLedger(new LedgerShards(info, all, parts.Options, parts.Ports.Time, register: all[0]) { Log = log });
         });
         return Task.FromResult(open.Use());
     }
