@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Orleans.Configuration;
 using Orleans.Core.Internal;
 using Synod.Engine.Hosts;
 using Synod.Ledger;
@@ -24,6 +26,22 @@ public class LocalShardsTests
         answer.SetResult("done");
         await closing;
         Assert.Equal("done", (await running)?.Answer);
+    }
+
+    [Fact]
+    public async Task A_call_to_a_shard_of_the_same_silo_ends_after_the_response_timeout()
+    {
+        await using var disks = await ClusterStore.OpenAsync(StoreKind.GrainStorage);
+        await using var cluster = await StartAsync(disks, silos: 1, losesNoSilo: true);
+        await cluster.OpenBankAsync();
+        var services = cluster.Silos[0].ServiceProvider;
+        var shard = $"{cluster.Name}/0";
+        var hanging = new LocalShards(services.GetRequiredService<ShardLocations>());
+        hanging.Add(shard, new LocalInbox((_, _) => new TaskCompletionSource<object?>().Task));
+        var impatient = Options.Create(new SiloMessagingOptions { ResponseTimeout = TimeSpan.FromMilliseconds(1) });
+        var links = ActivatorUtilities.CreateInstance<ShardLinks>(services, hanging, impatient);
+
+        await Assert.ThrowsAsync<TimeoutException>(() => links.TryCall(shard, new UnreadableCall("Any call."), 0)!);
     }
 
     [Theory]

@@ -40,7 +40,8 @@ internal sealed class ShardLinks(
 
         if (leader.Equals(places.Here) && !_linksToItself)
         {
-            return local.TryCall(shard, call, confirmed);
+            // A read of an index whose disk hangs has no deadline of its own.
+            return local.TryCall(shard, call, confirmed)?.WaitAsync(_limits.CallTimeout, ClusterPorts.SiloTime);
         }
 
         // Get the link before reading _isClosed. If the silo begins to leave after that read, it then finds the link, and closes it.
