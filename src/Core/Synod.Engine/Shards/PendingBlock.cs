@@ -87,14 +87,17 @@ internal sealed partial class PendingBlock(BlockDraft draft, IReadOnlyList<Taken
         var first = 0;
         for (var piece = 0; piece < taken.Count; first += _counts[piece++])
         {
-            if (taken[piece].Source.SubmitOptions.IsPreview)
+            var source = taken[piece].Source;
+            if (source.SubmitOptions.IsPreview)
             {
                 continue;
             }
 
-            for (var i = first; i < first + _counts[piece]; i++)
+            for (var i = 0; i < _counts[piece]; i++)
             {
-                if (_executed[i].Other is Outcome.Refused refused)
+                // The router may try a refused step again with other amounts, so it reports the final refusal itself.
+                if (_executed[first + i].Other is Outcome.Refused { Why.DebitLimit: not null } refused
+                    && source[taken[piece].First + i] is not CrossShardCommand)
                 {
                     draft.WarnOf(refused.Why);
                 }

@@ -25,7 +25,8 @@ public sealed record StoreFeature(int Format, string Name)
     internal static StoreFeature ScheduledGrant { get; } = new(StoreFormats.WithBudgets, "a scheduled grant");
 
     /// <summary>The setting from which on a shard's limits warn of posted amounts and of refusals.</summary>
-    internal static StoreFeature PostedWarnings { get; } = new(StoreFormats.WithBudgets, "a warning of posted debits or of a refusal");
+    internal static StoreFeature PostedWarnings { get; } =
+        new(StoreFormats.WithBudgets, "a warning of posted debits or of a refusal") { HasFallback = true };
 
     /// <summary>Reservations that draw from grants when they are posted. Without it, they draw when they are made.</summary>
     internal static StoreFeature Estimates { get; } =

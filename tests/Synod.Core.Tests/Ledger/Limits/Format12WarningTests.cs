@@ -37,6 +37,7 @@ public sealed class Format12WarningTests : IDisposable
 
         Assert.Equal("18 5 43", _shard.KindsOf(Make.PostIt("r")));
         Assert.Equal(StoreFeature.PostedWarnings, _shard.Draft.Feature);
+        Assert.True(_shard.Draft.Feature!.HasFallback);
     }
 
     [Fact]

@@ -75,6 +75,24 @@ public sealed class LimitWarningTests : IDisposable
         Assert.Equal(["refused", "", "", "50", "refused", ""], [Refuse(), Spend(49), Refuse(), Spend(1), Refuse(), Refuse()]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_refusal_that_is_reported_after_its_period_does_not_warn(bool hasNextBegun)
+    {
+        var yesterdays = _shard.Exceeds(Hold("large", 500));
+        _shard.Next(Day);
+        if (hasNextBegun)
+        {
+            Spend(1);
+        }
+
+        var first = _shard.Draft.EntryCount;
+        _shard.Draft.WarnOf(yesterdays);
+
+        Assert.Equal(["", "refused"], [WarningsFrom(_shard, first), Refuse()]);
+    }
+
     [Fact]
     public void A_refusal_begins_a_week_and_a_limit_without_thresholds_stays_quiet()
     {

@@ -279,6 +279,12 @@ public class CrossShardLimitTests
         Assert.Equal(Exceeded, Say(results[0]));
         Assert.Equal([(LogLevel.Warning, outage)], log.Lines);
         Assert.NotEqual(0, Interlocked.Read(ref missed));
+
+        // The shard has refused only a step, which the router might have tried again.
+        Assert.Empty(await WarningsAsync(bank));
+        bank.Shards[0].BeforeOperation = _ => Task.CompletedTask;
+        await ledger.SubmitAsync([AsLeg("larger", 600)], default);
+        Assert.Equal(["refused at 0"], await WarningsAsync(bank));
     }
 
     [Fact]

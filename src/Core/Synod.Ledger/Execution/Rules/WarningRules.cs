@@ -46,6 +46,12 @@ internal readonly struct WarningRules(BlockOverlay block)
     /// <param name="refusing">The limit as the refusal names it. Its use may include items of a batch that was then undone.</param>
     public LimitWarned? OfRefusal(AccountDebitLimit refusing)
     {
+        // A router's report may arrive after the end of the period that refused.
+        if (refusing.ResetsAt <= Time)
+        {
+            return null;
+        }
+
         var counter = block.LimitRules.FindCounter(refusing.Account, refusing.Per);
         if (counter is null || !MayWarnOfRefusal(counter) || (counter.Limit, counter.Extra) != (refusing.ToLimit(), refusing.Extra))
         {
