@@ -13,7 +13,8 @@ internal sealed partial class AuditBooks
         && _limits.GetValueOrDefault(id) is [_, ..]
         && _accounts[id] is { NormalSide: NormalSide.Credit } account
         && account.Allows(account.Sums.CreditsPosted - account.Sums.DebitsPosted)
-        && GainOf(id, reserved.Transfers).IsZero;
+        && GainOf(id, reserved.Transfers).IsZero
+        && !GiftsOf(reserved).Any(gift => reserved.Transfers[gift.Transfer].Credit == id);
 
     /// <summary>Checks an entry after it is booked.</summary>
     private string? PassingProblem(Entry entry)

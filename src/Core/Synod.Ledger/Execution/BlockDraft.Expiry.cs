@@ -190,9 +190,15 @@ public sealed partial class BlockDraft
             return false;
         }
 
-        Entry entry = Overlay.ReservationRules.EndOfDue(reservation);
+        // The searches find a reservation as it was before this block, and a capture may have reduced it since.
+        if (!Overlay.Pendings.TryGetOpen(reservation.Id, out var open))
+        {
+            return true;
+        }
+
+        Entry entry = Overlay.ReservationRules.EndOfDue(open);
         var touched = Overlay.Grants.Touched.Length;
-        Overlay.Stage(entry);
+        StageAccepted(entry);
         entry = Overlay.GrantRules.WithDraws(entry);
         var companions = CompanionsOf(entry, decision: default, missing: [], frozen: null);
         var isReady = HasRoomWithLapses(entry, Metadata.None, companions)

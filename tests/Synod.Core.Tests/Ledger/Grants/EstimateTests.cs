@@ -191,4 +191,36 @@ public sealed class EstimateTests : IDisposable
         Assert.Equal(wallet, _shard.Wallet());
         Assert.Equal("Drawn B 6", _shard.ChangesOf(Make.PostIt("new")));
     }
+
+    [Fact]
+    public void The_successor_of_a_reservation_of_format_12_is_no_estimate_even_if_it_draws_nothing()
+    {
+        _shard.MaxFormat = 12;
+        _shard.Next(3).Have(Give("A", 10, until: 100), TopUp("bobs-pack", 50, to: "bob"), Hold("old", 5));
+        _shard.MaxFormat = StoreFormats.Newest;
+        var ofBob = Make.Reserve("next", null, Make.Move("bob", "sales", 5)) with { Replaces = Make.Id("old") };
+        _shard.Next(4).Have(Hold("new", 1), ofBob);
+
+        _shard.Next(5).Have(Give("B", 10, until: 100, to: "bob"));
+
+        Assert.Equal("", _shard.ChangesOf(Make.PostIt("next")));
+    }
+
+    [Fact]
+    public void A_due_payment_that_a_freeze_held_back_posts_only_what_a_capture_of_the_same_block_has_left()
+    {
+        var rent = Make.Post("rent", Make.Move("ada", "sales", 30), Make.Move("bank", "sales", 10)) with
+        {
+            Pending = new(null) { PostAt = Make.At(9) },
+        };
+        _shard.Have(Give("plan", 10, until: 100), rent, Make.Change("ada", status: AccountStatus.Frozen));
+
+        _shard.Next(10, expire: false).Have(
+            new CapturePending(Make.Id("part"), Make.Id("rent"), [Amount.Zero, new Amount(5)]),
+            Make.Change("ada", status: AccountStatus.Open),
+            Pay("coffee", 1));
+
+        Assert.Equal("= 29", _shard.Next(11).Wallet());
+        Assert.Equal(new Amount(41), _shard.Totals("sales").CreditsPosted);
+    }
 }

@@ -26,6 +26,29 @@ public class PassingAccountTests
         AssertLacksFunds(shard.Have(Limits.Limit(null, account: "team")), Chat("unlimited", 20, 20));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_grant_does_not_make_up_for_what_is_taken_out(bool isScheduled)
+    {
+        var spendsAndGets = Make.Post("t", Make.Move("team", "usage", 10), Make.Move("promo", "team", 10)) with
+        {
+            Expiries = [new(1, Make.At(100))],
+            Pending = isScheduled ? new(null) { PostAt = Make.At(50) } : null,
+        };
+
+        AssertLacksFunds(Open(), spendsAndGets);
+    }
+
+    [Fact]
+    public void A_restored_grant_does_not_make_up_for_what_is_taken_out()
+    {
+        var shard = Open().Have(
+            Wallets.Give("plan", 10, until: 100, to: "team"), Chat("a", 10, 10) with { Pending = null }, Wallets.Pay("b", 10, "team"));
+
+        AssertLacksFunds(shard.Next(4), Make.Reverse("undo", "a"));
+    }
+
     [Fact]
     public void Nothing_takes_more_out_than_it_has_brought_in()
     {

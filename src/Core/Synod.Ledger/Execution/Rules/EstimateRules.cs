@@ -64,7 +64,7 @@ internal readonly struct EstimateRules(BlockOverlay block)
         new Reservation(entry.Id, entry.Transfers, entry.Additions?.PostAt ?? entry.Expiry)
         {
             PostsWhenDue = entry.Additions?.PostAt is not null,
-            IsPermanentOnly = entry.Original is not null && AreOn,
+            IsPermanentOnly = AreOn && (entry.Original is not null || InheritsNoDraws(entry)),
             MadeAt = block.KeepRules.MadeAtOf(entry, index),
         }.Listing(entry.Additions?.GrantChanges);
 
@@ -130,6 +130,9 @@ internal readonly struct EstimateRules(BlockOverlay block)
             }
         }
     }
+
+    /// <summary>True for a successor that is no estimate, although it lists no draws that would show this.</summary>
+    private bool InheritsNoDraws(TransactionReserved entry) => block.Replaced?.Draws is not null && entry.Additions?.GrantChanges is null;
 
     private UInt128 SumOf(AccountId holder, UInt128 pendingDebits)
     {

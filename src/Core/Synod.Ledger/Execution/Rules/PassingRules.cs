@@ -16,6 +16,15 @@ internal readonly struct PassingRules(BlockOverlay block)
             return false;
         }
 
+        // A credit that gives or restores a grant does not make up for permanent money.
+        foreach (ref readonly var change in block.Grants.Changes)
+        {
+            if (change.Kind != GrantChangeKind.Drawn && transfers[change.Transfer].Credit == staged.Id)
+            {
+                return false;
+            }
+        }
+
         var posted = staged.Staged with { DebitsPending = Amount.Zero };
         return staged.Terms.Permit(posted, held: 0) && new TransferList(transfers.ToArray()).NetDebitOf(staged.Id).IsZero;
     }
