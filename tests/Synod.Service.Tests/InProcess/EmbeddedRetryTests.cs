@@ -28,6 +28,23 @@ public class EmbeddedRetryTests
         Assert.Null(Assert.Single(ledgers.Commands.OfType<ChangeAccount>()).Revision);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_change_that_a_repeat_could_undo_is_not_repeated_after_an_unknown_outcome(bool isCorrection)
+    {
+        await using var ledgers = new WatchedLedgers();
+        var host = new FailingHost(ledgers);
+        var client = EmbeddedClient.Create(host, new SynodClientOptions { Jitter = () => 0 }, new GatewayOptions());
+        var id = TransactionId.Parse("job");
+        var correction = new CorrectTransaction(id, [new Transfer(AccountId.Parse("ada"), AccountId.Parse("sales"), new Amount(5))]);
+        host.Faults.Enqueue(new SynodOutcomeUnknownException("The result was lost."));
+
+        await Assert.ThrowsAsync<SynodOutcomeUnknownException>(() => isCorrection
+            ? client.CorrectAsync(Samples.Bank, correction, preview: false, default)
+            : (Task)client.ChangeGrantAsync(Samples.Bank, new ChangeGrant(id, Timestamp.From(DateTimeOffset.UtcNow.AddDays(1))), default));
+    }
+
     private sealed class FailingHost(ILedgerService ledgers) : ILedgerHost
     {
         public ILedgerService Ledgers => ledgers;

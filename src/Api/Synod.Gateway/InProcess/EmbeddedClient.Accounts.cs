@@ -51,7 +51,8 @@ internal sealed partial class EmbeddedClient
     public Task<GrantExpiryDetails> ChangeGrantAsync(LedgerName ledger, ChangeGrant change, CancellationToken cancellationToken)
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
-        return RunWithRetriesAsync(call => call.ChangeGrantAsync(ledger, change), cancellationToken);
+        return RunWithRetriesAsync(
+            CallKind.Ordinary, isAtMostOnce: !change.EndsNow, call => call.ChangeGrantAsync(ledger, change), cancellationToken);
     }
 
     private static ReadConsistency ConsistencyOf(bool local) => local ? ReadConsistency.Local : ReadConsistency.Strong;

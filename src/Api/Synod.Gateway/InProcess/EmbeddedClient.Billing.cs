@@ -26,6 +26,8 @@ internal sealed partial class EmbeddedClient
     {
         ClientExceptions.ThrowIfMalformed(correction.Problem());
         return RunWithRetriesAsync<IReadOnlyList<ItemResult>>(
+            CallKind.Ordinary,
+            isAtMostOnce: !preview && correction.Revision is null,
             async call =>
             {
                 var steps = await call.CorrectAsync(ledger, correction, preview);

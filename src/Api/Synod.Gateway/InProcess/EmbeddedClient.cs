@@ -68,7 +68,12 @@ internal sealed partial class EmbeddedClient(
     private Task<T> RunWithRetriesAsync<T>(Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
         RunWithRetriesAsync(CallKind.Ordinary, attempt, cancellationToken);
 
-    private async Task<T> RunWithRetriesAsync<T>(CallKind kind, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken)
+    private Task<T> RunWithRetriesAsync<T>(CallKind kind, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
+        RunWithRetriesAsync(kind, isAtMostOnce: false, attempt, cancellationToken);
+
+    // With isAtMostOnce, an attempt that may have been applied is the last, since a repeat could undo another caller's change.
+    private async Task<T> RunWithRetriesAsync<T>(
+        CallKind kind, bool isAtMostOnce, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken)
     {
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
         // The caller gets its context back when this method returns its task.
@@ -115,7 +120,8 @@ internal sealed partial class EmbeddedClient(
 
             unknown = failure as SynodOutcomeUnknownException ?? unknown;
             schedule ??= options.BeginRetries();
-            if (!ClientExceptions.IsPassing(failure) || !await schedule.WaitAsync(null, cancellationToken))
+            var mayRepeat = ClientExceptions.IsPassing(failure) && !(isAtMostOnce && unknown is not null);
+            if (!mayRepeat || !await schedule.WaitAsync(null, cancellationToken))
             {
                 throw unknown is null ? failure : AfterUnknown(unknown, failure);
             }
@@ -146,6 +152,7 @@ internal sealed partial class EmbeddedClient(
         protected override Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken) =>
             client.RunWithRetriesAsync(
                 ApiPath.KindOf(request.Method.Method, request.Path),
+                request.IsAtMostOnce,
                 call => routes.SendAsync(request, call.Ledgers, cancellationToken),
                 cancellationToken);
     }
