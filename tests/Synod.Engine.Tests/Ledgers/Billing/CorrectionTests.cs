@@ -114,6 +114,24 @@ public class CorrectionTests
         Assert.Equal(other, await bank.BalanceAsync(Other));
     }
 
+    [Theory]
+    [InlineData(false, "new new", "30", "50")]
+    [InlineData(true, "AgainstGrant", "80", "0")]
+    public async Task The_grants_of_the_first_payee_never_pay_the_second(bool payerHasGrant, string results, string seller, string other)
+    {
+        await using var bank = await StartFundedAsync();
+        await bank.GrantAsync("sellers-credit", Seller, 30, Day);
+        await bank.DoAsync(Pay("job", null, (Wallet, Seller, 50)));
+        if (payerHasGrant)
+        {
+            await bank.GrantAsync("credit", Wallet, 10, Day);
+        }
+
+        Assert.Equal(results, await bank.CorrectAsync((Wallet, Other, 50)));
+        Assert.Equal([seller, other], await bank.BalancesAsync(Seller, Other));
+        Assert.Equal("30", await bank.GrantsAsync(Seller));
+    }
+
     [Fact]
     public async Task Refunds_stay_and_limit_how_low_the_price_can_go()
     {

@@ -74,11 +74,11 @@ internal sealed class OrderBilling(LedgerShards ledger)
                     return [.. order!.Corrections.Skip(correction.Revision ?? beforeRepeat ?? int.MaxValue).Select(Repeated)];
                 }
 
-                var steps = await SubmitInEitherOrderAsync(plan.Commands, preview, cancellationToken);
+                var steps = await SubmitPlanAsync(plan.Commands, correction, preview, cancellationToken);
                 if (await FindOtherWayAsync(steps[0].Result, order!, correction, cancellationToken) is { } shortcuts
                     && CorrectionRules.Plan(correction, order!, shortcuts) is { Commands: [_, ..] others })
                 {
-                    steps = await SubmitInEitherOrderAsync(others, preview, cancellationToken);
+                    steps = await SubmitPlanAsync(others, correction, preview, cancellationToken);
                 }
 
                 // Repeated commands may be only the first ones of another correction. The next attempt compares the whole price.
@@ -104,7 +104,7 @@ internal sealed class OrderBilling(LedgerShards ledger)
     private async ValueTask<Shortcuts?> FindOtherWayAsync(
         CommandResult result, OrderHistory order, CorrectTransaction correction, CancellationToken cancellationToken)
     {
-        if (order.HasDraws || result is not CommandResult.Refused { Why.Code: RefusalCode.BatchApart or RefusalCode.AgainstChart } refused)
+        if (order.HasDraws || result is not CommandResult.Refused refused)
         {
             return null;
         }
@@ -114,15 +114,35 @@ internal sealed class OrderBilling(LedgerShards ledger)
             return Shortcuts.PayeesAndPayers;
         }
 
-        foreach (var payer in correction.Transfers.Select(transfer => transfer.Debit).Distinct())
+        var payers = correction.Transfers.Select(transfer => transfer.Debit).Distinct();
+        return refused.Why.Code is RefusalCode.AgainstChart or RefusalCode.AgainstGrant
+            && await FindHolderOfGrantsAsync(payers, cancellationToken) is null
+                ? Shortcuts.None
+                : null;
+    }
+
+    private async ValueTask<AccountId?> FindHolderOfGrantsAsync(IEnumerable<AccountId> accounts, CancellationToken cancellationToken)
+    {
+        foreach (var account in accounts)
         {
-            if (await ledger.RunAsync(new FindAccount(payer), cancellationToken) is { Grants.Count: > 0 })
+            if (await ledger.RunAsync(new FindAccount(account), cancellationToken) is { Grants.Count: > 0 })
             {
-                return null;
+                return account;
             }
         }
 
-        return Shortcuts.None;
+        return null;
+    }
+
+    /// <summary>Submits the commands, unless a payee would pass money on from its grants, and keep the permanent money.</summary>
+    private async ValueTask<OrderStep[]> SubmitPlanAsync(
+        Command[] commands, CorrectTransaction correction, bool preview, CancellationToken cancellationToken)
+    {
+        var payees = commands.OfType<SubmitTransaction>().SelectMany(charge => charge.Transfers).Select(transfer => transfer.Debit)
+            .Except(correction.Transfers.Select(transfer => transfer.Debit));
+        return await FindHolderOfGrantsAsync(payees, cancellationToken) is { } holder
+            ? [Refused(correction.Id, OrderRefusals.PayeeHasGrants(correction.Id, holder))]
+            : await SubmitInEitherOrderAsync(commands, preview, cancellationToken);
     }
 
     /// <summary>Submits the refunds first. If a payee has spent the money, it submits the new charge first, which may bring it.</summary>

@@ -70,6 +70,10 @@ internal static class OrderRefusals
         RefusalCode.AgainstGrant,
         $"Transaction '{id}' gave or ended a grant, and a correction would move permanent money. Reverse a part, or give another grant.");
 
+    public static Refusal PayeeHasGrants(TransactionId id, AccountId payee) => Of(
+        RefusalCode.AgainstGrant,
+        $"To correct '{id}', '{payee}' would have to pass money on, and its grants would pay for that. Refund the order, and pay again.");
+
     public static Refusal CorrectedMeanwhile(TransactionId id, int revision) => Of(
         RefusalCode.TransactionConflict, $"The corrections of '{id}' are at revision {revision}. Read them, and repeat your correction.");
 
