@@ -214,11 +214,18 @@ public sealed partial class BlockDraft
         var decision = new CommandDecider(Overlay, history, salt, Calendar).Decide(command);
         List<AccountId>? frozen = IsPastFreeze(command) ? [] : null;
         Refusal? refusal = null;
+        var entriesBefore = EntryCount;
         var isStaged = decision.IsOpen(out var entry, out outcome) && TryStage(command, entry, decision.Release, frozen, out refusal);
         Overlay.Accounts.Suppose([]);
         if (entry is null || !isStaged)
         {
             return outcome is not null;
+        }
+
+        // Staging may have ended due reservations and grants, and so changed a balance that a formula has read.
+        if (EntryCount > entriesBefore && entry.Additions?.Formulas is not null)
+        {
+            return TryExecute(command, history, salt, out outcome);
         }
 
         refusal ??= RefusalOfOpening(missing);

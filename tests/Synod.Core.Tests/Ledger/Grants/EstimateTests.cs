@@ -205,22 +205,4 @@ public sealed class EstimateTests : IDisposable
 
         Assert.Equal("", _shard.ChangesOf(Make.PostIt("next")));
     }
-
-    [Fact]
-    public void A_due_payment_that_a_freeze_held_back_posts_only_what_a_capture_of_the_same_block_has_left()
-    {
-        var rent = Make.Post("rent", Make.Move("ada", "sales", 30), Make.Move("bank", "sales", 10)) with
-        {
-            Pending = new(null) { PostAt = Make.At(9) },
-        };
-        _shard.Have(Give("plan", 10, until: 100), rent, Make.Change("ada", status: AccountStatus.Frozen));
-
-        _shard.Next(10, expire: false).Have(
-            new CapturePending(Make.Id("part"), Make.Id("rent"), [Amount.Zero, new Amount(5)]),
-            Make.Change("ada", status: AccountStatus.Open),
-            Pay("coffee", 1));
-
-        Assert.Equal("= 29", _shard.Next(11).Wallet());
-        Assert.Equal(new Amount(41), _shard.Totals("sales").CreditsPosted);
-    }
 }

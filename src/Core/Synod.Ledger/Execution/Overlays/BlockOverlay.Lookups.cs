@@ -102,7 +102,10 @@ internal sealed partial class BlockOverlay
     /// The first reservation of earlier blocks on a side of an account that is due, and that no freeze holds back; null for none.
     /// </summary>
     public Reservation? FirstDueOf(AccountSide side, DueSearch kind = DueSearch.All) =>
-        Pendings.FirstDueOf(side, _mustEnd ??= FreezeRules.MustEnd, kind);
+        Pendings.FirstDueOf(side, _mustEnd ??= MustEndNow, kind);
+
+    // A search finds a reservation as it was before this block, and a capture may have changed whom it debits since.
+    private bool MustEndNow(Reservation found) => Pendings.TryGetOpen(found.Id, out var open) && FreezeRules.MustEnd(open);
 
     private int FindCreated(TransactionId id, int hash)
     {
