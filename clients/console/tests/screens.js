@@ -184,8 +184,10 @@ async function* administration(page, user, at, front) {
 
 async function* credits(page, user, at) {
   const grant = (id, amount, expiresAt) => ({ id, transfers: [{ ...move('costs:fees', 'customers:17', amount), expiresAt }] });
+
+  // The first grant exceeds the shop's open reservation, so that some of it is left to list.
   await locked.send('POST', `${at}/transactions`, [
-    grant('welcome', 10_00, new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)), grant('loyalty', 25_00, '2099'),
+    grant('welcome', 100_00, new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)), grant('loyalty', 25_00, '2099'),
     { id: 'atlas', transfers: [move('customers:17', 'sales:books', 4_00)] },
   ], keys.admin);
   await read(page, `${at}/transactions/atlas`);
