@@ -35,8 +35,8 @@ public sealed class RoundTripTests(DistantTables setting) : IClassFixture<Distan
             status => status.At("shards.*.followers.*.height").Any(height => int.Parse(height, null) > Payments));
         foreach (var (path, most) in Reads)
         {
-            // An erasure empties the shard's cache.
-            await bank.DeleteAsync("accounts/my:ada/metadata").Is(200);
+            // An erasure empties the shard's cache. That of an account would also add a block to the history.
+            await bank.DeleteAsync("transactions/t0/metadata").Is(200);
             setting.Proxy.Reads.Clear();
 
             await bank.GetAsync(path).Is(200);

@@ -91,7 +91,7 @@ public partial class Scenario
     });
 
     [ContractFact]
-    public Task A_client_cannot_take_the_id_of_a_settlement_or_a_correction() => RunAsync(Feature.Rules, async bank =>
+    public Task A_client_cannot_take_the_id_of_a_settlement_or_a_correction() => RunAsync(async bank =>
     {
         await AuthorizeAsync(bank);
 
