@@ -24,7 +24,8 @@ public sealed class RoundTripTests(DistantTables setting) : IClassFixture<Distan
     {
         var bank = new Bank(setting, "history", refusal: null);
         await bank.OpenAsync("");
-        for (var i = 0; i < Payments; i++)
+        await bank.PayAsync("t0", 1, """ "metadata": {"memo": "to erase"} """).Is(201);
+        for (var i = 1; i < Payments; i++)
         {
             await bank.PayAsync($"t{i}", 1).Is(201);
         }
