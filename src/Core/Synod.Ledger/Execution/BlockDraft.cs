@@ -229,19 +229,22 @@ public sealed partial class BlockDraft
         }
 
         refusal ??= RefusalOfOpening(missing);
-        if (refusal is null)
-        {
-            entry = Overlay.GrantRules.WithDraws(entry);
-        }
+        outcome = refusal is null ? AppendStaged(command, entry, decision, missing, frozen, salt) : new Outcome.Refused(refusal);
+        return outcome is not null;
+    }
 
+    /// <summary>Appends a command's accepted entry with its companions, unless the state would grow too large.</summary>
+    /// <returns>Null if the block has no room for it.</returns>
+    private Outcome? AppendStaged(
+        Command command, Entry accepted, in Decision decision, Account[] missing, List<AccountId>? frozen, MetadataSalt salt)
+    {
+        var entry = Overlay.GrantRules.WithDraws(accepted);
         var addedBytes = missing is [] && FitsInPlaceOf(decision.Release, entry)
             ? 0
             : StateSize.BytesAddedBy(command, entry, missing, Overlay.Limits.BytesAdded(), Overlay.Chart);
-        refusal ??= RefusalOfGrowth(addedBytes);
-        if (refusal is not null)
+        if (RefusalOfGrowth(addedBytes) is { } refusal)
         {
-            outcome = new Outcome.Refused(refusal);
-            return true;
+            return new Outcome.Refused(refusal);
         }
 
         var companions = CompanionsOf(entry, decision, missing, frozen);
@@ -251,8 +254,7 @@ public sealed partial class BlockDraft
         if (!isReady || !TryAppend(entry, decision.Metadata, salt, out var index))
         {
             // No later block has more room than an empty one.
-            outcome = IsEmpty ? new Outcome.Refused(Refusals.TooLarge()) : null;
-            return outcome is not null;
+            return IsEmpty ? new Outcome.Refused(Refusals.TooLarge()) : null;
         }
 
         _addedBytes += addedBytes;
@@ -260,8 +262,7 @@ public sealed partial class BlockDraft
         companions?.After.ForEach(AppendAccepted);
         LapseTouched(touched);
         PostIfDue(entry);
-        outcome = new Outcome.Applied(index);
-        return true;
+        return new Outcome.Applied(index);
     }
 
     /// <summary>True if the block so far changes the <see cref="History"/> of a transaction.</summary>
