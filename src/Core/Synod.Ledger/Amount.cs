@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Numerics;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -9,6 +10,10 @@ namespace Synod.Ledger;
 /// A quantity of minor units of an asset (cents, not euros), from 0 to 2^128 - 1. In JSON and on the command line it is a string
 /// of decimal digits, never a floating-point number.
 /// </summary>
+/// <remarks>
+/// Its arithmetic is exact: a result outside that range throws, even in unchecked code. A balance can be negative, so it is a
+/// <see cref="BigInteger"/>. You can compare an amount with a balance, and add it to one. Neither knows its asset.
+/// </remarks>
 /// <param name="Value">The number of minor units.</param>
 [JsonConverter(typeof(TextConverter<Amount>)), TypeConverter(typeof(TextTypeConverter<Amount>))]
 public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, IComparable<Amount>
@@ -111,4 +116,43 @@ public readonly record struct Amount(UInt128 Value) : ITextValue<Amount>, ICompa
 
     /// <summary>True if <paramref name="left"/> is not less than <paramref name="right"/>.</summary>
     public static bool operator >=(Amount left, Amount right) => left.Value >= right.Value;
+
+    /// <summary>The sum of two amounts.</summary>
+    /// <exception cref="OverflowException">It exceeds 2^128 - 1.</exception>
+    public static Amount operator +(Amount left, Amount right) => new(checked(left.Value + right.Value));
+
+    /// <summary>The difference of two amounts.</summary>
+    /// <exception cref="OverflowException">It is negative.</exception>
+    public static Amount operator -(Amount left, Amount right) => left >= right
+        ? new Amount(left.Value - right.Value)
+        : throw new OverflowException($"{left} less {right} is negative. For a signed difference, cast one of them to BigInteger.");
+
+    /// <summary>The price of a number of units.</summary>
+    /// <exception cref="OverflowException">The number is negative, or the product exceeds 2^128 - 1.</exception>
+    public static Amount operator *(Amount price, long units) => new(checked(price.Value * (UInt128)units));
+
+    /// <summary>The price of a number of units.</summary>
+    /// <exception cref="OverflowException">The number is negative, or the product exceeds 2^128 - 1.</exception>
+    public static Amount operator *(long units, Amount price) => price * units;
+
+    /// <summary>The same number of minor units, in the type of a balance.</summary>
+    public static implicit operator BigInteger(Amount amount) => amount.Value;
+
+    /// <summary>A balance as an amount, for example to pay it out.</summary>
+    /// <exception cref="OverflowException">It is negative, or exceeds 2^128 - 1.</exception>
+    public static explicit operator Amount(BigInteger minorUnits) => minorUnits.Sign >= 0 && minorUnits <= UInt128.MaxValue
+        ? new Amount((UInt128)minorUnits)
+        : throw new OverflowException($"An amount must be from 0 to 2^128 - 1 minor units, not {minorUnits}.");
+}
+
+/// <summary>LINQ's <c>Sum</c> for amounts.</summary>
+public static class AmountSums
+{
+    /// <summary>Adds up amounts of one asset; zero for none.</summary>
+    /// <exception cref="OverflowException">The sum exceeds 2^128 - 1.</exception>
+    public static Amount Sum(this IEnumerable<Amount> amounts) => amounts.Aggregate(Amount.Zero, (sum, amount) => sum + amount);
+
+    /// <summary>Adds up an amount of each item, all of one asset; zero for none.</summary>
+    /// <exception cref="OverflowException">The sum exceeds 2^128 - 1.</exception>
+    public static Amount Sum<T>(this IEnumerable<T> items, Func<T, Amount> selector) => items.Select(selector).Sum();
 }

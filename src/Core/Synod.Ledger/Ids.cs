@@ -41,7 +41,7 @@ public readonly record struct AccountId : ITextValue<AccountId>
         return valid;
     }
 
-    /// <summary>Reads an id.</summary>
+    /// <summary>Reads an id. To put a user's text into one, use <see cref="IdPart.Of"/>.</summary>
     /// <exception cref="FormatException">The text is not an id.</exception>
     public static AccountId Parse(string text) =>
         TryParse(text, out var id) ? id : throw IdSyntax.Invalid(text, "An account id");
@@ -87,7 +87,7 @@ public readonly record struct TransactionId : ITextValue<TransactionId>
         return valid;
     }
 
-    /// <summary>Reads an id.</summary>
+    /// <summary>Reads an id. To put a user's text into one, use <see cref="IdPart.Of"/>.</summary>
     /// <exception cref="FormatException">The text is not an id.</exception>
     public static TransactionId Parse(string text) =>
         TryParse(text, out var id) ? id : throw IdSyntax.Invalid(text, "A transaction id");

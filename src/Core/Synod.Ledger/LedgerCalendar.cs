@@ -72,6 +72,13 @@ public sealed class LedgerCalendar
             && TryFind(months == 0 ? first.AddDays(1) : first.AddMonths(months), out end);
     }
 
+    /// <summary>Finds the bounds of a month; false before 1970 and after the last timestamp.</summary>
+    /// <param name="month">Any day of the month.</param>
+    /// <param name="begin">Its first moment.</param>
+    /// <param name="end">The first moment after it.</param>
+    public bool TryFindMonth(DateOnly month, out Timestamp begin, out Timestamp end) =>
+        TryParsePeriod(month.ToString("yyyy-MM", CultureInfo.InvariantCulture), out begin, out end);
+
     /// <summary>
     /// Converts a local time of the time zone; false before 1970. A time that clocks repeat or skip has the offset from before the change.
     /// </summary>

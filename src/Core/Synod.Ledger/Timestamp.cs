@@ -8,6 +8,10 @@ namespace Synod.Ledger;
 /// A point in a shard's time: microseconds since 1970-01-01T00:00:00Z. A block's timestamp is its leader's clock, but always
 /// after that of the block before.
 /// </summary>
+/// <remarks>
+/// You can pass a <see cref="DateTimeOffset"/> wherever a timestamp is expected, and compare the two.
+/// <see cref="ToDateTimeOffset"/> converts back.
+/// </remarks>
 /// <param name="Microseconds">0 to 2^53 - 1, so that every JSON reader reads it exactly.</param>
 [JsonConverter(typeof(TextConverter<Timestamp>)), TypeConverter(typeof(TextTypeConverter<Timestamp>))]
 public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestamp>, IComparable<Timestamp>
@@ -57,4 +61,17 @@ public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestam
 
     /// <summary>True if <paramref name="left"/> is not before <paramref name="right"/>.</summary>
     public static bool operator >=(Timestamp left, Timestamp right) => left.Microseconds >= right.Microseconds;
+
+    /// <summary>A later time; <see cref="Max"/> at the latest.</summary>
+    public static Timestamp operator +(Timestamp time, TimeSpan span) => From(time.ToDateTimeOffset() + span);
+
+    /// <summary>An earlier time; the start of 1970 at the earliest.</summary>
+    public static Timestamp operator -(Timestamp time, TimeSpan span) => From(time.ToDateTimeOffset() - span);
+
+    /// <summary>The time from <paramref name="right"/> to <paramref name="left"/>.</summary>
+    public static TimeSpan operator -(Timestamp left, Timestamp right) => left.ToDateTimeOffset() - right.ToDateTimeOffset();
+
+    // There is no implicit conversion back, since it would make each comparison of the two types ambiguous.
+    /// <summary>The same time in whole microseconds. Times before 1970 or after <see cref="Max"/> become the nearer of the two.</summary>
+    public static implicit operator Timestamp(DateTimeOffset time) => From(time);
 }

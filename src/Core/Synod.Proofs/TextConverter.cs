@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -43,11 +44,26 @@ public sealed class TextConverter<T> : JsonConverter<T>
 /// contract, whose member has a private one.
 /// </remarks>
 /// <typeparam name="TSelf">The value.</typeparam>
-public interface ITextValue<TSelf>
+public interface ITextValue<TSelf> : IParsable<TSelf>
     where TSelf : struct, ITextValue<TSelf>
 {
     /// <summary>Reads the text; false if it is not that of a value.</summary>
     static abstract bool TryParse(string? text, out TSelf value);
+
+    // These two are explicit. Beside a public overload with a format provider, the rule CA1305 would flag each call of Parse(text).
+    /// <inheritdoc/>
+    static TSelf IParsable<TSelf>.Parse(string s, IFormatProvider? provider)
+    {
+        ArgumentNullException.ThrowIfNull(s);
+        return TSelf.TryParse(s, out var value) ? value : throw new FormatException($"The text is not a valid {typeof(TSelf).Name}.");
+    }
+
+    /// <inheritdoc/>
+    static bool IParsable<TSelf>.TryParse([NotNullWhen(true)] string? s, IFormatProvider? provider, out TSelf result)
+    {
+        result = default;
+        return s is not null && TSelf.TryParse(s, out result);
+    }
 }
 
 /// <summary>Writes an enum as the words of its <see cref="JsonStringEnumMemberNameAttribute"/>s, and reads no numbers.</summary>

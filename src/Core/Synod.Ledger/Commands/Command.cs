@@ -6,6 +6,7 @@ namespace Synod.Ledger;
 public abstract record Command;
 
 /// <summary>Opens an account.</summary>
+/// <remarks>It gets its debit limits from the chart of accounts, or from the client's <c>OpenAccountWithLimitsAsync</c>.</remarks>
 /// <param name="Id">
 /// The account's name. A second command with it is a repeat if the settings are the same, and otherwise a conflict.
 /// </param>
@@ -29,7 +30,7 @@ public sealed record OpenAccount(
 /// <param name="Revision">
 /// The revision that the client expects: the change is refused if the account has another. Null to change it unconditionally.
 /// </param>
-public sealed record ChangeAccount(AccountId Id, int? Revision) : Command
+public sealed record ChangeAccount(AccountId Id, int? Revision = null) : Command
 {
     /// <summary>How far its balance may go below zero from now on. It may be less than the account owes.</summary>
     public Overdraft? Overdraft { get; init; }

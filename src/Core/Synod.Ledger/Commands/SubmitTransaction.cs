@@ -57,7 +57,7 @@ public sealed record SubmitTransaction(
 
     /// <summary>
     /// The expiries that make some of its transfers grants, in the order of their transfers; null for none. Such a transfer has a given
-    /// amount. It is posted at once, or at <see cref="PendingTerms.PostAt"/>.
+    /// amount. It is posted at once, or at <see cref="PendingTerms.PostAt"/>. <see cref="OfGrant"/> and <see cref="WithGrant"/> set this.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<TransferExpiry>? Expiries
@@ -128,6 +128,23 @@ public sealed record SubmitTransaction(
     /// <summary>The accounts whose balances its formulas and bounds read. They have to be on one shard, which decides it.</summary>
     public IEnumerable<AccountId> AccountsRead() =>
         (Formulas?.Select(formula => formula.Of) ?? []).Concat(Bounds?.Select(bound => bound.Account) ?? []);
+
+    /// <summary>Creates a transaction that gives a grant: a credit that expires.</summary>
+    /// <param name="id">The transaction's name.</param>
+    /// <param name="transfer">The transfer from the giver to the holder.</param>
+    /// <param name="expiresAt">When the unused amount returns to the giver.</param>
+    public static SubmitTransaction OfGrant(TransactionId id, Transfer transfer, Timestamp expiresAt) =>
+        new SubmitTransaction(id, Array.Empty<Transfer>()).WithGrant(transfer, expiresAt);
+
+    /// <summary>Returns a copy with a further transfer, which gives a grant: a credit that expires.</summary>
+    /// <param name="transfer">The transfer from the giver to the holder.</param>
+    /// <param name="expiresAt">When the unused amount returns to the giver.</param>
+    public SubmitTransaction WithGrant(Transfer transfer, Timestamp expiresAt)
+    {
+        Transfer[] transfers = [.. Transfers, transfer];
+        TransferExpiry[] expiries = [.. Expiries ?? [], new TransferExpiry(Transfers.Count, expiresAt)];
+        return this with { Transfers = transfers, Expiries = expiries };
+    }
 
     internal static SubmitTransaction Of(
         TransactionId id, IReadOnlyList<Transfer> transfers, Reference reference, TransactionOptions? options, Timestamp? effectiveAt) =>

@@ -26,17 +26,21 @@ public sealed class ExpectedStatement
     /// <param name="period">Such as <c>2026-11-30</c>, <c>2026-11</c>, <c>2026-Q4</c> or <c>2026</c>.</param>
     /// <param name="timeZone">The ledger's time zone, such as <c>UTC</c> or <c>Europe/Prague</c>. A statement does not name it.</param>
     /// <exception cref="ArgumentException">The text is not a period, or the time zone is unknown.</exception>
-    public static ExpectedStatement OfPeriod(LedgerName ledger, AccountId account, string period, string timeZone)
-    {
-        if (!LedgerCalendar.TryFind(timeZone, out var calendar))
-        {
-            throw new ArgumentException($"'{timeZone}' is not a time zone, such as UTC or Europe/Prague.", nameof(timeZone));
-        }
-
-        return calendar.TryParsePeriod(period, out var from, out var before)
+    public static ExpectedStatement OfPeriod(LedgerName ledger, AccountId account, string period, string timeZone) =>
+        CalendarOf(timeZone).TryParsePeriod(period, out var from, out var before)
             ? OfDates(ledger, account, from, before)
             : throw new ArgumentException($"'{period}' is not a period, such as 2026-11 or 2026-Q4, from 1970 on.", nameof(period));
-    }
+
+    /// <summary>Expects the postings that are effective in a closed month.</summary>
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="account">The account.</param>
+    /// <param name="month">Any day of the month.</param>
+    /// <param name="timeZone">The ledger's time zone, such as <c>UTC</c> or <c>Europe/Prague</c>. A statement does not name it.</param>
+    /// <exception cref="ArgumentException">The month is not between 1970 and 2255, or the time zone is unknown.</exception>
+    public static ExpectedStatement OfMonth(LedgerName ledger, AccountId account, DateOnly month, string timeZone) =>
+        CalendarOf(timeZone).TryFindMonth(month, out var from, out var before)
+            ? OfDates(ledger, account, from, before)
+            : throw new ArgumentOutOfRangeException(nameof(month), month, "A month must be between 1970 and 2255.");
 
     /// <summary>Expects the postings that are effective between two dates, up to which the books are closed.</summary>
     /// <param name="ledger">The ledger.</param>
@@ -101,6 +105,10 @@ public sealed class ExpectedStatement
             throw Unexpected($"ends at entry {last.Proven.Proof.Index}, not at entry {to}");
         }
     }
+
+    private static LedgerCalendar CalendarOf(string timeZone) => LedgerCalendar.TryFind(timeZone, out var calendar)
+        ? calendar
+        : throw new ArgumentException($"'{timeZone}' is not a time zone, such as UTC or Europe/Prague.", nameof(timeZone));
 
     private static void RequireDate(string verb, StatementBound bound, Timestamp expected)
     {

@@ -64,6 +64,13 @@ public readonly record struct PendingTerms(long? TimeoutSeconds)
 
     private const long MicrosecondsPerSecond = 1_000_000;
 
+    /// <summary>The terms of a pending transaction that expires after a time.</summary>
+    /// <param name="timeout">Up to ten years, rounded up to whole seconds; <see cref="Timeout.InfiniteTimeSpan"/> for never.</param>
+    public PendingTerms(TimeSpan timeout)
+        : this(timeout == Timeout.InfiniteTimeSpan ? null : (long?)Math.Ceiling(timeout.TotalSeconds))
+    {
+    }
+
     /// <summary>When the ledger posts the remaining amounts by itself; null for never. Not with a timeout, and not for a refund.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Timestamp? PostAt { get; init; }

@@ -52,6 +52,54 @@ public class AmountTests
     }
 
     [Fact]
+    public void Amounts_are_added_subtracted_and_multiplied_beyond_64_bits()
+    {
+        var large = Make.Units(ulong.MaxValue);
+
+        Assert.Equal(Amount.Parse("18446744073709551616"), large + Make.Units(1));
+        Assert.Equal(Amount.Parse("55340232221128654845"), large * 3);
+        Assert.Equal(large, (2 * large) - large);
+        Assert.Equal(Amount.Zero, large - large);
+    }
+
+    [Fact]
+    public void A_result_outside_the_range_throws_even_in_unchecked_code()
+    {
+        var one = Make.Units(1);
+        var most = Amount.Parse(Most);
+
+        Assert.Throws<OverflowException>(() => unchecked(most + one));
+        Assert.Throws<OverflowException>(() => unchecked(Amount.Zero - one));
+        Assert.Throws<OverflowException>(() => unchecked(most * 2));
+        Assert.Throws<OverflowException>(() => unchecked(one * -1));
+        Assert.Throws<OverflowException>(() => (Amount)BigInteger.MinusOne);
+        Assert.Throws<OverflowException>(() => (Amount)(BigInteger.One + most));
+        Assert.Throws<OverflowException>(() => Enumerable.Repeat(most, 2).Sum());
+    }
+
+    [Fact]
+    public void An_amount_is_compared_with_a_balance_and_taken_from_it()
+    {
+        BigInteger balance = 5;
+        var price = Make.Units(7);
+
+        Assert.True(balance < price && price > balance && balance + 2 == price);
+        Assert.Equal(new BigInteger(-2), balance - price);
+        Assert.Equal(Make.Units(5), (Amount)balance);
+        Assert.Equal(Amount.Parse(Most), (Amount)(BigInteger.Zero + Amount.Parse(Most)));
+    }
+
+    [Fact]
+    public void Amounts_are_summed_like_other_numbers()
+    {
+        Transfer[] transfers = [Make.Move("a", "b", 2), Make.Move("a", "c", 3)];
+
+        Assert.Equal(Make.Units(5), transfers.Sum(transfer => transfer.Amount));
+        Assert.Equal(Amount.Zero, Array.Empty<Amount>().Sum());
+        Assert.Equal(2, transfers.Sum(transfer => transfer.Debit.Value.Length));
+    }
+
+    [Fact]
     public void A_balance_is_signed_and_on_the_normal_side()
     {
         var totals = new Totals(Make.Units(UInt128.MaxValue), Make.Units(1), Make.Units(5), Make.Units(6));

@@ -17,6 +17,29 @@ public class NameTests
     }
 
     [Fact]
+    public void Ids_and_other_values_are_parsed_by_generic_code()
+    {
+        AssertParsable(AccountId.Parse("wallets:ada"), "a b");
+        AssertParsable(TransactionId.Parse("order/7"), "");
+        AssertParsable(LedgerName.Parse("shop"), "Shop");
+        AssertParsable(Asset.Parse("EUR/2"), "EUR");
+        AssertParsable(Amount.Parse("2500"), "25.00");
+        AssertParsable(Reference.Parse("invoice 7"), "a\n");
+        AssertParsable(new Timestamp(1), "yesterday");
+
+        static void AssertParsable<T>(T value, string invalid)
+            where T : struct, IParsable<T>
+        {
+            Assert.Equal(value, T.Parse(value.ToString()!, null));
+            Assert.True(T.TryParse(value.ToString(), null, out var parsed));
+            Assert.Equal(value, parsed);
+            Assert.False(T.TryParse(invalid, null, out _));
+            Assert.False(T.TryParse(null, null, out _));
+            Assert.Throws<FormatException>(() => T.Parse(invalid, null));
+        }
+    }
+
+    [Fact]
     public void The_longest_id_has_128_characters() =>
         Assert.Equal(128, AccountId.Parse(new string('x', 128)).Value.Length);
 

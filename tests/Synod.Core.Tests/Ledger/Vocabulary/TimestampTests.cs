@@ -29,6 +29,45 @@ public class TimestampTests
     }
 
     [Fact]
+    public void A_timestamp_is_given_as_a_DateTimeOffset_and_compared_with_one()
+    {
+        var noon = new DateTimeOffset(2026, 1, 31, 12, 0, 0, TimeSpan.FromHours(1));
+        Timestamp time = noon;
+        var post = new PostPending(Make.Id("t"), null) { EffectiveAt = noon };
+
+        Assert.Equal("2026-01-31T11:00:00.000000Z", time.ToString());
+        Assert.True(time == noon && post.EffectiveAt == time);
+        Assert.True(time < noon.AddSeconds(1) && noon.AddSeconds(-1) < time);
+    }
+
+    [Fact]
+    public void A_TimeSpan_is_added_to_a_timestamp_and_lies_between_two()
+    {
+        var span = TimeSpan.FromSeconds(3);
+
+        Assert.Equal(Make.At(8), Make.At(5) + span);
+        Assert.Equal(Make.At(2), Make.At(5) - span);
+        Assert.Equal(-span, Make.At(5) - Make.At(8));
+        Assert.Equal(Timestamp.Max, Timestamp.Max + span);
+    }
+
+    [Theory]
+    [InlineData(60_000, 60L)]
+    [InlineData(60_001, 61L)]
+    [InlineData(1, 1L)]
+    [InlineData(Timeout.Infinite, null)]
+    public void A_timeout_is_never_shorter_than_its_TimeSpan(double milliseconds, long? seconds) =>
+        Assert.Equal(new PendingTerms(seconds), new PendingTerms(TimeSpan.FromMilliseconds(milliseconds)));
+
+    [Fact]
+    public void A_TimeSpan_that_is_no_timeout_is_refused()
+    {
+        TimeSpan[] spans = [TimeSpan.Zero, TimeSpan.FromSeconds(-0.5), TimeSpan.MinValue, TimeSpan.MaxValue];
+
+        Assert.All(spans, span => Assert.NotNull(new PendingTerms(span).Problem()));
+    }
+
+    [Fact]
     public void A_reservation_expires_after_its_time_out_and_never_past_the_end_of_time()
     {
         Assert.Null(new PendingTerms(null).ExpiryAfter(Make.At(5)));
