@@ -89,10 +89,36 @@ public partial interface ISynodClient
         LedgerName ledger, AccountId id, ulong from = 0, CancellationToken cancellationToken = default);
 
     /// <summary>
+    /// Reads an account's statement of a closed month, and verifies that a trusted key has signed it, that it is for this ledger, account
+    /// and month, and that no posting is missing. It must also satisfy <see cref="SynodClientOptions.Witnesses"/>, if those are set.
+    /// </summary>
+    /// <remarks>
+    /// The month's bounds follow from the time zone that the service names, which no signature covers. To pin the zone too, or to get the
+    /// postings, pass the files of <see cref="ReadStatementFilesAsync"/> to a <see cref="StatementVerifier"/>.
+    /// </remarks>
+    /// <param name="month">Any day of the month.</param>
+    /// <param name="copy">
+    /// Gets the statement's file, which anybody with the ledger's keys can verify offline; null for none. If the call throws, discard it.
+    /// </param>
+    /// <param name="trusted">The keys to trust; null for <see cref="SynodClientOptions.TrustedKeys"/>.</param>
+    /// <returns>The proven opening balance, turnover and closing balance.</returns>
+    /// <exception cref="SynodProblemException">
+    /// <para><see cref="ProblemCodes.BooksOpen"/>: the books are not closed for the whole month.</para>
+    /// <para><see cref="ProblemCodes.NotFound"/>: a balance at the month's ends is not recorded yet, and the caller may only read.</para>
+    /// <para><see cref="ProblemCodes.AccountNotFound"/>: there is no such account.</para>
+    /// <para><see cref="ProblemCodes.NotWitnessed"/>: the client asks for witnessed proofs, and too few witnesses cosigned in time.</para>
+    /// </exception>
+    /// <exception cref="ProofException">The statement is invalid, incomplete or another one, or no trusted key has signed it.</exception>
+    /// <exception cref="InvalidOperationException">There is no key to trust.</exception>
+    Task<VerifiedStatement> ReadVerifiedStatementAsync(
+        LedgerName ledger, AccountId id, DateOnly month, Stream? copy = null, IReadOnlyList<VerifierKey>? trusted = null,
+        CancellationToken cancellationToken = default);
+
+    /// <summary>
     /// Reads the files that prove all postings of an account in a closed period, whatever their number, without verifying them. A caller
     /// with write permission has the balances at the period's two ends recorded, if they never were.
     /// </summary>
-    /// <param name="period">The effective dates, such as a month from <see cref="SynodPeriods.ReadPeriodAsync"/>. It needs an end.</param>
+    /// <param name="period">The effective dates, such as a month from <see cref="SynodPeriods.ReadMonthAsync"/>. It needs an end.</param>
     /// <returns>The bytes of each file, in order. A <see cref="StatementVerifier"/> verifies them. They may be saved as one file.</returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.BooksOpen"/>: the books are not closed for the whole period.</para>

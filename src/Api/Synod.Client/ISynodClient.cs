@@ -2,7 +2,8 @@ namespace Synod.Client;
 
 /// <summary>
 /// The client of a Synod ledger service. The same interface works over HTTP (<see cref="SynodClient"/>), over Orleans grains, and with a
-/// ledger that is embedded in the process. Many threads may share one client.
+/// ledger that is embedded in the process. Many threads may share one client. <see cref="SynodLedgerClients.ForLedger"/> returns the
+/// everyday calls for one ledger.
 /// </summary>
 /// <remarks>
 /// <para>

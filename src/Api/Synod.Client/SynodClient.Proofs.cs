@@ -64,6 +64,28 @@ public sealed partial class SynodClient
     }
 
     /// <inheritdoc/>
+    public async Task<VerifiedStatement> ReadVerifiedStatementAsync(
+        LedgerName ledger, AccountId id, DateOnly month, Stream? copy = null, IReadOnlyList<VerifierKey>? trusted = null,
+        CancellationToken cancellationToken = default)
+    {
+        var pinned = _options.KeysOr(trusted);
+        var period = await this.ReadMonthAsync(ledger, month, cancellationToken);
+        var keys = TransactionReceipt.Follow(pinned, await ReadKeyChangesAsync(ledger, cancellationToken));
+        var expected = ExpectedStatement.OfDates(ledger, id, period.From, period.Before!.Value);
+        var verifier = new StatementVerifier(expected, keys, _options.Witnesses);
+        await foreach (var file in ReadStatementFilesAsync(ledger, id, period, cancellationToken))
+        {
+            verifier.Add(file);
+            if (copy is not null)
+            {
+                await copy.WriteAsync(file, cancellationToken);
+            }
+        }
+
+        return verifier.Finish();
+    }
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<byte[]> ReadStatementFilesAsync(
         LedgerName ledger, AccountId id, LedgerPeriod period, CancellationToken cancellationToken = default) =>
         ReadFilesAsync(ApiPath.Account(ledger, id) + StatementFiles, PeriodQuery(period), cancellationToken);

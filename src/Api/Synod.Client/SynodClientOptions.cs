@@ -26,12 +26,12 @@ public sealed record SynodClientOptions
     public int? MaxCallsInFlight { get; init; }
 
     /// <summary>
-    /// The public keys against which receipts are verified. Pin them in your configuration: a key that comes from the service proves
-    /// nothing about it.
+    /// The public keys against which receipts and statements are verified. Pin them in your configuration: a key that comes from the
+    /// service proves nothing about it.
     /// </summary>
     public IReadOnlyList<VerifierKey> TrustedKeys { get; init; } = [];
 
-    /// <summary>The witnesses that must have cosigned a verified receipt; null to rely on the keys alone.</summary>
+    /// <summary>The witnesses that must have cosigned a verified receipt or statement; null to rely on the keys alone.</summary>
     public WitnessPolicy? Witnesses { get; init; }
 
     /// <summary>
@@ -69,5 +69,5 @@ public sealed record SynodClientOptions
         (trusted ?? TrustedKeys) is { Count: > 0 } keys
             ? keys
             : throw new InvalidOperationException(
-                "Verifying a receipt needs trusted keys. Pass them to this call, or set them in the client's options.");
+                "Verifying a receipt or a statement needs trusted keys. Pass them to this call, or set them in the client's options.");
 }

@@ -3,26 +3,45 @@ namespace Synod.Client;
 /// <summary>Extension methods of <see cref="ISynodClient"/> for accounting periods and their financial reports.</summary>
 public static class SynodPeriods
 {
-    /// <summary>Returns the dates of a day, month, quarter or year in a ledger's time zone.</summary>
+    /// <summary>Returns the dates of a day, month, quarter or year in a ledger's time zone, from a text such as a user types.</summary>
     /// <param name="period">Such as <c>2026-11-30</c>, <c>2026-11</c>, <c>2026-Q4</c> or <c>2026</c>.</param>
     /// <exception cref="FormatException">The text is not a period, or the period begins before 1970.</exception>
     /// <exception cref="TimeZoneNotFoundException">This version does not know the ledger's time zone.</exception>
     public static async Task<LedgerPeriod> ReadPeriodAsync(
         this ISynodClient client, LedgerName ledger, string period, CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(client);
-
-        // A key restricted to some accounts may list ledgers, but not read one. For an unlisted ledger, the read throws the right error.
-        var zone = (await client.FindListedLedgerAsync(ledger, cancellationToken))?.TimeZone
-            ?? (await client.ReadLedgerAsync(ledger, cancellationToken)).TimeZone;
-        if (!LedgerCalendar.TryFind(zone, out var calendar))
-        {
-            throw new TimeZoneNotFoundException($"This version does not know the ledger's time zone, {zone}. Upgrade Synod.Client.");
-        }
-
+        var calendar = await ReadCalendarAsync(client, ledger, cancellationToken);
         return calendar.TryParsePeriod(period, out var begin, out var end)
             ? new LedgerPeriod(begin, end)
             : throw new FormatException("A period must be written like 2026-11-30, 2026-11, 2026-Q4 or 2026, and begin in 1970 or later.");
+    }
+
+    /// <summary>Returns the dates of a month in a ledger's time zone.</summary>
+    /// <param name="month">Any day of the month.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The month is not between 1970 and 2255.</exception>
+    /// <exception cref="TimeZoneNotFoundException">This version does not know the ledger's time zone.</exception>
+    public static async Task<LedgerPeriod> ReadMonthAsync(
+        this ISynodClient client, LedgerName ledger, DateOnly month, CancellationToken cancellationToken = default)
+    {
+        var calendar = await ReadCalendarAsync(client, ledger, cancellationToken);
+        return calendar.TryFindMonth(month, out var begin, out var end)
+            ? new LedgerPeriod(begin, end)
+            : throw new ArgumentOutOfRangeException(nameof(month), month, "A month must be between 1970 and 2255.");
+    }
+
+    /// <summary>
+    /// Permanently closes a ledger's books up to the end of a month in its time zone. It is safe to retry, also after a later month was
+    /// closed.
+    /// </summary>
+    /// <param name="month">Any day of the month.</param>
+    /// <returns>The ledger, with the latest date that was closed in <see cref="LedgerDetails.ClosedBefore"/>.</returns>
+    /// <exception cref="SynodProblemException"><see cref="ProblemCodes.EffectiveInFuture"/>: the month has not ended.</exception>
+    /// <exception cref="SynodOutcomeUnknownException">Some or all shards may have closed their books. Call again.</exception>
+    public static async Task<LedgerDetails> CloseMonthAsync(
+        this ISynodClient client, LedgerName ledger, DateOnly month, CancellationToken cancellationToken = default)
+    {
+        var period = await client.ReadMonthAsync(ledger, month, cancellationToken);
+        return await client.CloseBooksAsync(ledger, period.Before!.Value, cancellationToken);
     }
 
     /// <summary>
@@ -83,5 +102,17 @@ public static class SynodPeriods
 
             return all;
         }
+    }
+
+    private static async Task<LedgerCalendar> ReadCalendarAsync(ISynodClient client, LedgerName ledger, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(client);
+
+        // A key restricted to some accounts may list ledgers, but not read one. For an unlisted ledger, the read throws the right error.
+        var zone = (await client.FindListedLedgerAsync(ledger, cancellationToken))?.TimeZone
+            ?? (await client.ReadLedgerAsync(ledger, cancellationToken)).TimeZone;
+        return LedgerCalendar.TryFind(zone, out var calendar)
+            ? calendar
+            : throw new TimeZoneNotFoundException($"This version does not know the ledger's time zone, {zone}. Upgrade Synod.Client.");
     }
 }

@@ -12,16 +12,20 @@ internal static class PublicTypes
     private static readonly Assembly Client = typeof(ISynodClient).Assembly;
     private static readonly Assembly[] Own = [Client, typeof(AccountId).Assembly, typeof(Hash256).Assembly, typeof(Runtime.Seen).Assembly];
 
-    // Public classes of the client that are no data to pass on.
+    // Public classes of the client that are no data to pass on. Of a verified statement, pass on the file, which is the proof.
     private static readonly Type[] NoModels =
-        [typeof(SynodClient), typeof(SynodJson), typeof(RetryPolicy), typeof(WebhookVerification), typeof(LedgerDeclaration)];
+    [
+        typeof(SynodClient), typeof(LedgerClient), typeof(SynodJson), typeof(RetryPolicy), typeof(WebhookVerification),
+        typeof(LedgerDeclaration), typeof(VerifiedStatement),
+    ];
 
     /// <summary>All data in the client's assembly, and all that its signatures and properties lead to.</summary>
     public static IReadOnlyList<Type> Models { get; } = Reach(
     [
         .. Client.GetExportedTypes().Where(type => !NoModels.Contains(type) && !type.Name.EndsWith("Options", StringComparison.Ordinal)
             && !type.IsAssignableTo(typeof(Exception)) && !type.IsAssignableTo(typeof(JsonConverter))),
-        .. SignaturesOf(typeof(ISynodClient)), .. Own.SelectMany(assembly => assembly.GetExportedTypes()).Where(IsTextValue),
+        .. SignaturesOf(typeof(ISynodClient)).Where(type => !type.GenericTypeArguments.Intersect(NoModels).Any()),
+        .. Own.SelectMany(assembly => assembly.GetExportedTypes()).Where(IsTextValue),
         typeof(VoidPending), typeof(SetChart),
     ]);
 

@@ -74,6 +74,7 @@ internal sealed record EveryCall(LedgerName Ledger, IReadOnlyList<VerifierKey> K
                 ServiceDetails status => status.Shards.Count,
                 HeadList cached => cached.Heads.Single(head => head.Ledger == LedgerName.Directory).Shard,
                 TransactionReceipt receipt => receipt.Entry.ToString(),
+                VerifiedStatement statement => $"{statement.Opening} {statement.Postings} {statement.Closing}",
                 byte[] file => Unsigned(Encoding.UTF8.GetString(file)),
                 List<byte[]> files => Unsigned(string.Concat(files.Select(Encoding.UTF8.GetString))),
                 string or CheckpointProof => Unsigned(result.ToString()!),

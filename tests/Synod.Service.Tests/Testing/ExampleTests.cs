@@ -45,27 +45,45 @@ public class ExampleTests
         await client.SubmitManyAsync(
             shop, [.. Enumerable.Range(0, 1_001).Select(i => new SubmitTransaction(TransactionId.Parse($"{i}"), Cents(2)))]);
         time.Advance(TimeSpan.FromDays(20));
-        await client.CloseBooksAsync(shop, Timestamp.From(time.GetUtcNow()));
+        var books = client.ForLedger(shop);
         var keys = TrustedKeys.Parse(await client.ReadKeyHistoryAsync(shop));
         using var saved = new MemoryStream();
 
-        var expected = ExpectedStatement.OfPeriod(shop, ada, "2026-01", timeZone: "UTC");
-        var verifier = new StatementVerifier(expected, keys);
-        var january = await client.ReadPeriodAsync(shop, "2026-01");
-        await foreach (var file in client.ReadStatementFilesAsync(shop, ada, january))
-        {
-            verifier.Add(file);
-            await saved.WriteAsync(file);
-        }
+        var january = new DateOnly(2026, 1, 1);
+        await books.CloseMonthAsync(january);
+        var statement = await books.ReadVerifiedStatementAsync(ada, january, copy: saved, trusted: keys);
 
-        var statement = verifier.Finish();
+        var verifier = new StatementVerifier(ExpectedStatement.OfMonth(shop, ada, january, timeZone: "UTC"), keys);
+        var postings = verifier.Add(saved.ToArray());
+        var verified = verifier.Finish();
 
         Assert.Equal((1_001, 0, 2_002), ((int)statement.Postings, (int)statement.Opening, (int)statement.Closing));
-        var later = new StatementVerifier(expected, keys);
-        later.Add(saved.ToArray());
-        Assert.Equal(statement, later.Finish());
+        Assert.Equal(1_001, postings.Count);
+        Assert.Equal(statement, verified);
 
         Transfer Cents(uint cents) => new(bank, ada, new Amount(cents));
+    }
+
+    [Fact]
+    public async Task The_price_of_tokens_is_added_up_and_compared_with_a_balance()
+    {
+        await using var service = new SynodTestLedger();
+        var books = service.Client.ForLedger(LedgerName.Parse("assistant"));
+        var dollar = Asset.Parse("USD/6");
+        var wallet = new OpenAccount(AccountId.Parse("wallets:7"), dollar);
+        var bank = new OpenAccount(AccountId.Parse("bank"), dollar) { NormalSide = NormalSide.Debit };
+        var (model, inputTokens, outputTokens) = ("llama3:8b", 1_000, 200);
+        await service.Client.CreateLedgerAsync(books.Name);
+        await service.Client.OpenAccountsAsync(books.Name, [wallet, bank]);
+        await books.SubmitAsync(new(TransactionId.Parse("top-up"), new Transfer(bank.Id, wallet.Id, dollar.ToAmount(0.01m))));
+        var account = await books.ReadAccountAsync(wallet.Id);
+
+        var price = (inputTokens * dollar.ToAmount(0.000_003m)) + (outputTokens * dollar.ToAmount(0.000_015m));
+        var isAffordable = price <= account.Available;
+
+        var usage = AccountId.Parse($"usage:{IdPart.Of(model)}");
+
+        Assert.Equal((0.006m, true, "usage:llama3_3A8b"), (dollar.ToDecimal(price), isAffordable, usage.Value));
     }
 
     [Fact]

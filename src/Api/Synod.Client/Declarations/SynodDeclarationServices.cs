@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Synod.Client;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -13,7 +14,8 @@ public static class SynodDeclarationServices
     /// It works with every <see cref="ISynodClient"/>. The start waits while the service is unavailable, and logs why. It fails with an
     /// <see cref="InvalidOperationException"/> if the service refuses, as it does for a ledger with other shards or another time zone.
     /// It also fails if the chart was changed without a higher <see cref="LedgerDeclaration.Version"/>, or conflicts with an edit.
-    /// A call of Synod's own client that comes earlier waits for the ledger.
+    /// A call of Synod's own client that comes earlier waits for the ledger. An application that declares only one ledger by name can
+    /// inject its <see cref="LedgerClient"/>.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="ledger">The ledger.</param>
@@ -40,6 +42,7 @@ public static class SynodDeclarationServices
         }
 
         LedgerDeclarations.AddTo(services);
+        services.TryAddTransient(ClientOfOnlyLedger);
         return services.AddSingleton(ledger);
     }
 
@@ -76,6 +79,17 @@ public static class SynodDeclarationServices
 
         LedgerDeclarations.AddTo(services);
         return services.AddSingleton(new PrefixDeclaration(prefix, ledgers));
+    }
+
+    // The container would give the last of several registrations, and payments would go to the wrong ledger.
+    private static LedgerClient ClientOfOnlyLedger(IServiceProvider services)
+    {
+        var names = services.GetServices<LedgerDeclaration>().Select(ledger => ledger.Name).ToArray();
+        return names is [var only]
+            ? services.GetRequiredService<ISynodClient>().ForLedger(only)
+            : throw new InvalidOperationException(
+                $"A LedgerClient can be injected only if one ledger is declared, and this application declares {string.Join(", ", names)}. "
+                + "Inject ISynodClient, and call ForLedger with the ledger's name.");
     }
 
     private static string? ProblemOf(LedgerDeclaration ledger) =>

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace Synod.Client;
 
 /// <summary>
-/// A range of effective dates. The default value includes all dates. <see cref="SynodPeriods.ReadPeriodAsync"/> returns the range of a day,
-/// month, quarter or year.
+/// A range of effective dates. The default value includes all dates. <see cref="SynodPeriods.ReadMonthAsync"/> returns the range of a
+/// month, and <see cref="SynodPeriods.ReadPeriodAsync"/> also that of a day, a quarter or a year.
 /// </summary>
 /// <param name="From">The first moment.</param>
 /// <param name="Before">The first moment after it, which may be in the future; null for no end.</param>
