@@ -19,7 +19,8 @@ builder.Services.AddDbContext<ShopDb>(db => db.UseSqlite(builder.Configuration.G
 builder.Services.AddHostedService<Outbox>();
 builder.Services.AddSynodEvents<OrderEvents>(Books.Name);
 builder.Services.AddHealthChecks().AddSynod();
-builder.Services.AddProblemDetails().AddExceptionHandler<LedgerProblems>();
+builder.Services.AddSynodProblemDetails();
+builder.Services.AddExceptionHandler<BadRequests>();
 builder.Services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
 builder.Services.ConfigureHttpJsonOptions(json =>
 {

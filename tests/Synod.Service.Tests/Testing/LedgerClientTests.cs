@@ -30,7 +30,7 @@ public sealed class LedgerClientTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         await _service.Client.CreateLedgerAsync(new CreateLedger(Shop, 1) { TimeZone = "Asia/Tokyo" });
-        await _shop.OpenAccountAsync(new OpenAccount(Bank, Euro) { NormalSide = NormalSide.Debit });
+        await _shop.OpenAccountAsync(new OpenAccount(Bank, Euro) { NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited });
         await _shop.OpenAccountAsync(new OpenAccount(Ada, Euro));
     }
 
