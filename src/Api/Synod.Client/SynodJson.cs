@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
@@ -112,6 +113,7 @@ internal sealed partial class WireJson : JsonSerializerContext;
 /// <summary>
 /// Converts a signed amount to and from a JSON string of digits, since many parsers lose the precision of large JSON numbers.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SignedAmountConverter : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>

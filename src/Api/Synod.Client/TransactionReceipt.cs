@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Synod.Proofs;
@@ -102,6 +103,7 @@ public enum ReceiptSubject
 /// Writes a receipt as the text of its file, which anybody can verify. Reading is not supported, since it would yield a "verified" receipt
 /// without any verification.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReceiptConverter : JsonConverter<TransactionReceipt>
 {
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Claims;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 namespace Synod.Gateway;
 
 /// <summary>Registers what the gateway needs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayServices
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.Gateway;
@@ -13,6 +14,7 @@ namespace Synod.Gateway;
 /// <param name="openAsync">Opens the store and its ledgers, which are not started yet.</param>
 /// <param name="shown">The service that answers the host's requests.</param>
 /// <param name="log">Logs changes of the leader.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class LeaderStandby(
     Func<CancellationToken, Task<OpenLedgers>> openAsync, StartingLedgers shown, TimeProvider time, ILogger<LeaderStandby> log)
     : IAsyncDisposable

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Gateway;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Gateway;
 /// A host binds its addresses before it touches its store. So a second start fails at the address in use, and the first process keeps
 /// running.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StartingLedgers : ILedgerService, IServiceHealth, IServiceFacts
 {
     private static readonly UnavailableException Starting = new(UnavailableReason.Starting, "The server is starting.");

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Runtime;
 
 /// <summary>
 /// Tracks which caller is the author of the current request. The gateway sets the author once, when it admits the caller. The value then
 /// flows with the async call to the shards, like a trace context, so every submitted command carries the author.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Authorship
 {
     private static readonly AsyncLocal<AuthorId> CurrentAuthor = new();

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Synod.Proofs;
 
 namespace Synod.Runtime;
@@ -100,6 +101,7 @@ internal sealed class BlockAnswers(int shard, BlockDraft draft, AccountsOf accou
 }
 
 /// <summary>Reads a new transaction from the block that created it, so that its submitter is answered without a lookup.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FreshTransaction
 {
     /// <summary>

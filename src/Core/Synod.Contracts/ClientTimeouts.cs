@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Runtime;
 
 /// <summary>The timeouts of a client app. Synod's integration tests disable them, as they do those of the engine.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientTimeouts
 {
     private static readonly bool AreLifted = AppContext.TryGetSwitch("Synod.Tests.LiftTimeouts", out var isOn) && isOn;

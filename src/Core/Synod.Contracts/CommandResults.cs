@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Synod.Proofs;
 
@@ -79,6 +80,7 @@ public readonly record struct EntryPlace(int Shard, ulong Height, ulong Index, T
 /// The results of a list of commands, in the same order. Nearly all commands succeed, so a success is stored only as a reference to its
 /// block and a position. The indexer allocates a new <see cref="CommandResult.Done"/> for it at each access.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CommandResults : IReadOnlyList<CommandResult>
 {
     private readonly Answer[] _answers;
@@ -229,6 +231,7 @@ internal readonly record struct Answer(object? From, ulong Index = 0)
 /// <param name="First">Where the first entry is.</param>
 /// <param name="Leaves">The leaf hashes of the entries, 32 bytes each.</param>
 /// <param name="Other">The result if it is not a new entry; null for entries.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ResultRun(EntryPlace First, ReadOnlyMemory<byte> Leaves, CommandResult? Other)
 {
     /// <summary>How many results the run has.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Synod.Runtime;
 /// </summary>
 /// <param name="Time">The date.</param>
 /// <param name="Index">A position in the tree.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct DatedPlace(Timestamp Time, ulong Index)
 {
     /// <summary>The key that sorts after every posting.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.Serialization;
 using Synod.Proofs;
@@ -193,6 +194,7 @@ public sealed record EventPage(IReadOnlyList<ulong> From, IReadOnlyList<LedgerEv
 /// <summary>Events of one shard, in the order of its chain.</summary>
 /// <param name="Next">The position in the tree at which the next page begins.</param>
 /// <param name="Last">The place of the last entry that was examined; null if the shard has no later entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShardEvents(IReadOnlyList<LedgerEvent> Events, ulong Next, ChainPlace? Last)
 {
     /// <summary>The timeline of the entry before <see cref="Next"/>. Each recovery with data loss begins a new timeline.</summary>

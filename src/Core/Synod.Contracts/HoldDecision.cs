@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Runtime;
 
 /// <summary>
@@ -11,6 +13,7 @@ namespace Synod.Runtime;
 /// <param name="Posted">
 /// The transfers that the shard with the leg must post; null unless the outcome is <see cref="HoldOutcome.Committed"/>.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, TransferList? Posted)
 {
     /// <summary>The decision's effective date, if it is committed; else null.</summary>
@@ -29,6 +32,7 @@ public sealed record HoldDecision(HoldOutcome Outcome, EntryReference Decision, 
 }
 
 /// <summary>The outcome of a cross-shard transaction, as it applies to one leg (one shard's part of the transaction).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum HoldOutcome
 {
     /// <summary>The coordinator shard has not decided yet.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using Synod.Proofs;
 
@@ -13,6 +14,7 @@ namespace Synod.Runtime;
 /// start of its first member list's hash instead.
 /// </param>
 /// <param name="MarksEventIds">True if the ids of the ledger's events end with a part of <paramref name="Value"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LedgerStamp(ulong Value, bool MarksEventIds)
 {
     /// <summary>The eight hex digits at the end of event ids in the first timeline; null for none.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Runtime;
 
 /// <summary>The rights that a caller may have on a ledger.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Right
 {
     /// <summary>Read everything.</summary>
@@ -40,6 +42,7 @@ public enum Right
 /// <param name="Right">The right.</param>
 /// <param name="Ledger">The ledger; null for all.</param>
 /// <param name="Accounts">An account's id, or a prefix of ids followed by an asterisk; null for all.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Permission(Right Right, LedgerName? Ledger, string? Accounts)
 {
     private static readonly Dictionary<string, Right> Rights = new()

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Runtime;
 
 /// <summary>Which accounts to add up, and which of their postings count.</summary>
@@ -39,10 +41,12 @@ public sealed record SumFilter(string Prefix = "", int Parts = 0, Timestamp? At 
 /// <summary>A shard's response to <c>MeasureShard</c>, the first step of adding up all shards at one instant.</summary>
 /// <param name="Entries">How many entries the shard's tree had.</param>
 /// <param name="Pause">Identifies the pause of the shard's writes that this step began, so that step 2 can end it; 0 for no pause.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShardSize(ulong Entries, ulong Pause);
 
 /// <summary>The sums of one shard's accounts, as of one of its blocks.</summary>
 /// <param name="Size">How many entries the shard's tree had then.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShardSums(ulong Size, IReadOnlyList<AccountSum> Sums);
 
 /// <summary>One shard's part (leg) of a cross-shard transaction, posted after the coordinator shard decided the transaction.</summary>
@@ -52,5 +56,6 @@ public sealed record ShardSums(ulong Size, IReadOnlyList<AccountSum> Sums);
 /// <param name="Transfers">The leg's transfers. They were posted only to this shard's accounts.</param>
 /// <param name="Assets">The asset of each transfer.</param>
 /// <param name="EffectiveAt">Its effective date.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PostedLeg(
     ulong Position, int Home, ulong Decision, TransferList Transfers, ValueList<Asset> Assets, Timestamp EffectiveAt);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Synod.Proofs;
 
 namespace Synod.Runtime;
@@ -13,6 +14,7 @@ public sealed record Setback(Timeline Timeline, Timestamp Began, ValueList<ulong
 /// </summary>
 /// <param name="Entries">How many entries are before the position.</param>
 /// <param name="Timeline">The timeline of the last entry before the position.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 
 /// <summary>
@@ -21,6 +23,7 @@ public readonly record struct ShardPosition(ulong Entries, Timeline Timeline);
 /// follow. So lost history is detected even for a client that knows nothing of timelines.
 /// </summary>
 /// <remarks>A list may end with its ledger's <see cref="LedgerStamp"/>, after the timelines.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ShardPositions
 {
     private const ulong Separator = ulong.MaxValue;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using Synod.Proofs;
 
@@ -248,6 +249,7 @@ public readonly record struct ShardCut(ulong First, ulong Size, ulong Last)
 /// <summary>An account with a version number. A read of several accounts compares the versions to detect a change in between.</summary>
 /// <param name="View">The account; null if it does not exist.</param>
 /// <param name="LastEntry">The position in the shard's tree of the last entry that changed it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AccountVersion(AccountView? View, ulong LastEntry);
 
 /// <summary>One line of a statement.</summary>
@@ -399,6 +401,7 @@ public sealed record LedgerCreation(LedgerInfo? Ledger, CommandResult Result);
 /// The numbers, from 1, of the shard's acceptors that may still have some of the metadata, since they did not answer. If there are any,
 /// repeat the erasure when they are back.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MetadataErasure(int Entries, IReadOnlyList<int> MissingAcceptors)
 {
     /// <summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>Groups blocks, which have from a few hundred bytes to a megabyte, so that a group's memory is bounded.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Batches
 {
     /// <summary>Consecutive items in lists. A list ends at a number of items, or with the item that reaches a number of bytes.</summary>

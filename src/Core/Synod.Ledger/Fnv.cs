@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>FNV-1a with 64 bits: a hash that is the same in every process, and that a client can compute too.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Fnv
 {
     private const ulong OffsetBasis = 14695981039346656037;

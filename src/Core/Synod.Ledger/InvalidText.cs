@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
 
 /// <summary>Puts a user's text into an error message.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InvalidText
 {
     private const int MaxLength = 64;

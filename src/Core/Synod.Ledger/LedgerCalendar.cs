@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using NodaTime;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 
 /// <summary>When a ledger's days and months begin, by its time zone.</summary>
 /// <remarks>The rules of the zones are part of Synod, so all hosts that run one version compute the same days.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LedgerCalendar
 {
     /// <summary>The time zone of ledgers for which none was chosen.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
@@ -151,6 +152,7 @@ public sealed class Metadata : IEquatable<Metadata>
 }
 
 /// <summary>Metadata as a JSON object of strings. JSON's null is C#'s null: metadata that was erased.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MetadataConverter : JsonConverter<Metadata>
 {
     /// <inheritdoc/>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Unicode;
@@ -7,6 +8,7 @@ namespace Synod.Ledger;
 
 /// <summary>Validates pairs of UTF-8, and sorts them into the binary form of <see cref="Metadata"/>. It makes no strings.</summary>
 /// <param name="buffer">The caller's buffer. When it is full, a larger one replaces it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct MetadataBuilder(Span<byte> buffer)
 {
     /// <summary>A buffer of this size holds most metadata.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Ledger;
 
 /// <summary>Reads times as RFC 3339 has them. The parsers of .NET refuse some of them, and round others up.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Rfc3339
 {
     private const int Decimals = 6;

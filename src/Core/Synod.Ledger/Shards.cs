@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text;
 
@@ -50,6 +51,7 @@ public readonly record struct ShardLayout(int Shards, int? Together = null)
 }
 
 /// <summary>The shard of an account in a ledger without <see cref="ShardLayout.Together"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Placement
 {
     /// <summary>The number of the shard, from 0.</summary>
@@ -62,6 +64,7 @@ public static class Placement
 /// of a ledger have the same prefix.
 /// </summary>
 /// <param name="Prefix">The name of the store, at least one character.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ShardOrigin(string Prefix, ShardKey Shard)
 {
     /// <summary>The timeline that a store's prefix names.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Ledger;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// The ids of the transactions that settle or correct an order (docs/internals/billing.md). Such an id contains that of an earlier step.
 /// So the link is in the chain and in receipts, and no step can be made twice. Clients cannot give these ids to their own transactions.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StepIds
 {
     /// <summary>The longest id that fits whole into that of a later step. An order with a longer one cannot be corrected.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using NodaTime.TimeZones;
 
 namespace Synod.Ledger;
 
 /// <summary>The names of the IANA database that this version of Synod contains.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TimeZoneNames
 {
     private static readonly TzdbDateTimeZoneSource Database = TzdbDateTimeZoneSource.Default;

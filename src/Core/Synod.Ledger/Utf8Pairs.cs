@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Synod.Ledger;
 
 /// <summary>Enumerates the pairs of metadata in place, without making strings.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct Utf8Pairs(Metadata metadata)
 {
     private ReadOnlySpan<byte> _rest = metadata.Count == 0 ? [] : metadata.Bytes[sizeof(ushort)..];
@@ -28,6 +30,7 @@ public ref struct Utf8Pairs(Metadata metadata)
 }
 
 /// <summary>A pair of metadata.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct Utf8Pair
 {
     /// <summary>Reads the pair with which valid bytes begin.</summary>

@@ -8,6 +8,7 @@ namespace Synod.Proofs;
 
 /// <summary>Writes a value as the JSON string of its text, and reads only such strings.</summary>
 /// <typeparam name="T">The value.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TextConverter<T> : JsonConverter<T>
     where T : struct, ITextValue<T>
 {
@@ -44,6 +45,7 @@ public sealed class TextConverter<T> : JsonConverter<T>
 /// contract, whose member has a private one.
 /// </remarks>
 /// <typeparam name="TSelf">The value.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ITextValue<TSelf> : IParsable<TSelf>
     where TSelf : struct, ITextValue<TSelf>
 {
@@ -68,11 +70,13 @@ public interface ITextValue<TSelf> : IParsable<TSelf>
 
 /// <summary>Writes an enum as the words of its <see cref="JsonStringEnumMemberNameAttribute"/>s, and reads no numbers.</summary>
 /// <typeparam name="T">The enum.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WordConverter<T>() : JsonStringEnumConverter<T>(namingPolicy: null, allowIntegerValues: false)
     where T : struct, Enum;
 
 /// <summary>Reads a value from its text, for keys of dictionaries in Newtonsoft.Json and for configuration.</summary>
 /// <typeparam name="T">The value.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TextTypeConverter<T> : TypeConverter
     where T : struct, ITextValue<T>
 {

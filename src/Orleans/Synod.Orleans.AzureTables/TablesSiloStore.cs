@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
@@ -33,6 +34,7 @@ public sealed record TablesLocation(IReadOnlyList<string> Connections, string Si
 }
 
 /// <summary>A <see cref="TablesStore"/> whose slots are grains. Silos on any number of machines share it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TablesSiloStore : SiloStore
 {
     private readonly TablesStore _store;

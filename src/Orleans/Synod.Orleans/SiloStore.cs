@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Orleans.Storage;
 using Synod.Grains;
 using Synod.Hosting;
@@ -5,6 +6,7 @@ using Synod.Hosting;
 namespace Synod.Orleans;
 
 /// <summary>A store, and how a silo votes in it. It is disposed after its silo has stopped, and disposes of the store.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public class SiloStore(Store store) : IAsyncDisposable
 {
     /// <summary>The votes, index and keys.</summary>
@@ -40,4 +42,5 @@ public class SiloStore(Store store) : IAsyncDisposable
 /// <param name="options">The silo's options.</param>
 /// <param name="siloPort">The silo's port, which distinguishes it from other silos on this machine.</param>
 /// <param name="cancellationToken">Cancelled when the host stops.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public delegate Task<SiloStore> SiloStoreOpener(SynodSiloOptions options, int siloPort, CancellationToken cancellationToken);

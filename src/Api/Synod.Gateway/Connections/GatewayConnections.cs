@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Microsoft.AspNetCore.Connections;
@@ -11,6 +12,7 @@ using Microsoft.Extensions.Options;
 namespace Synod.Gateway;
 
 /// <summary>How a host's connections are accepted.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayConnections
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.IO.Compression;
 using System.Net;
 using System.Security.Cryptography;
@@ -10,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Synod.Gateway;
 
 /// <summary>The web console (docs/guides/console.md): the embedded files of <c>clients/console</c> and <c>clients/verify</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConsoleFiles
 {
     private const string Page = "console/index.html";

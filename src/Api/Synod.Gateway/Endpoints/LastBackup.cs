@@ -1,7 +1,10 @@
+using System.ComponentModel;
+
 namespace Synod.Gateway;
 
 /// <summary>Lets the status show the last backup. A host whose store has such a note adds this to its services.</summary>
 /// <param name="note">Returns the store's note; null while the store is not open.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LastBackup(Func<IBackupNote?> note)
 {
     /// <summary>How the warning begins.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -7,6 +8,7 @@ using Synod.Proofs;
 namespace Synod.Gateway;
 
 /// <summary>The routes for read replicas (docs/operate/followers.md).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReplicaEndpoints
 {
     /// <summary>The header in which a read replica says where it listens.</summary>

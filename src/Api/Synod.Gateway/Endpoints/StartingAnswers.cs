@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using Microsoft.AspNetCore.Http;
 
 namespace Synod.Gateway;
 
 /// <summary>The answers of a host that cannot build its gateway yet, since it waits for its store.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StartingAnswers
 {
     /// <summary>Answers <c>/health/live</c> as the gateway does, and every other request with 503 <c>starting</c>.</summary>

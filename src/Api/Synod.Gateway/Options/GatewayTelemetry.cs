@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 
 namespace Synod.Gateway;
 
 /// <summary>The gateway's traces and metrics, and the name by which a host exports them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GatewayTelemetry
 {
     /// <summary>The name of the <see cref="ActivitySource"/> and of the <see cref="Meter"/>.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>One pattern for ids of accounts, written as in a chart: <see cref="ChartRule.Accounts"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class IdPattern
 {
     /// <summary>The syntax, for messages.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -21,6 +22,7 @@ public enum LimitPeriod
 }
 
 /// <summary>The names and the lengths of the periods.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LimitPeriods
 {
     private const long MicrosecondsPerDay = 24 * 3_600_000_000L;
@@ -66,6 +68,7 @@ public static class LimitPeriods
 }
 
 /// <summary>Writes a period as its word, and reads a word of a later version as <see cref="LimitPeriod.Unknown"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LimitPeriodConverter : JsonConverter<LimitPeriod>
 {
     /// <inheritdoc/>

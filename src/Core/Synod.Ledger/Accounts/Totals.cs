@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Synod.Ledger;
@@ -18,6 +19,7 @@ public readonly record struct Totals(Amount DebitsPosted, Amount CreditsPosted, 
 }
 
 /// <summary>An account's totals at some time.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AccountTotals
 {
     private readonly PackedTotals _totals;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Numerics;
 
@@ -19,6 +20,7 @@ namespace Synod.Ledger;
 /// <param name="TreeRoot">The root of the tree.</param>
 /// <param name="FirstTimestamp">The time of the first block.</param>
 /// <param name="LastTimestamp">The time of the newest block.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AuditReport(
     ShardKey Shard,
     string Origin,
@@ -51,9 +53,11 @@ public sealed record AuditReport(
 /// <param name="Accounts">How many accounts count it.</param>
 /// <param name="Posted">The sum of all posted debits, in minor units.</param>
 /// <param name="Pending">The sum of all pending debits, in minor units.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AssetTotals(Asset Asset, int Accounts, BigInteger Posted, BigInteger Pending);
 
 /// <summary>An audit found a fault. The message names the shard, the block, the entry where that is known, and the reason.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AuditException : Exception
 {
     internal AuditException(ShardKey shard, ulong? height, int? entryPosition, string reason, Exception? inner = null)

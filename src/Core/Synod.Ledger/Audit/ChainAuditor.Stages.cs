@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <content>
@@ -45,6 +47,7 @@ public sealed partial class ChainAuditor
 }
 
 /// <summary>A block that an auditor has executed, and a copy of the parts of the state that the books are compared with.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AppliedBlock
 {
     internal AppliedBlock(BlockDraft draft, ShardState state)

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -16,6 +18,7 @@ namespace Synod.Ledger;
 /// <see cref="Finish"/>, or in place of a later fault.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class ChainAuditor
 {
     private readonly ShardKey _shard;

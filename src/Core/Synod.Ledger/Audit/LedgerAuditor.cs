@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Ledger;
 /// Growing chains are not read at one moment, so one may name entries that were appended to another after it was read. That is not a fault,
 /// and is reported in <see cref="LedgerAuditReport.Missing"/>: add more blocks to the audit of that chain, and check again.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LedgerAuditor
 {
     // By their numbers.
@@ -109,6 +112,7 @@ public sealed class LedgerAuditor
 /// Entries that a shard lacks although other chains depend on them: for each shard the last named entry, and the last closing. Its chain
 /// was read before the others, or was truncated.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LedgerAuditReport(
     LedgerName Ledger,
     int Shards,
@@ -130,6 +134,7 @@ public sealed record LedgerAuditReport(
 /// <param name="Shard">The participant.</param>
 /// <param name="Id">The transaction, or the captured part.</param>
 /// <param name="EffectiveAt">The date of the decision.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RefusedCommit(ShardKey Shard, TransactionId Id, Timestamp EffectiveAt);
 
 /// <summary>A chain that ends before an entry that another chain depends on.</summary>
@@ -138,6 +143,7 @@ public sealed record RefusedCommit(ShardKey Shard, TransactionId Id, Timestamp E
 /// <param name="NamedBy">The shard that names the last of them.</param>
 /// <param name="Height">The height of the block with the naming entry.</param>
 /// <param name="EntryPosition">The position in that block, from 0, of the naming entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MissingEntries(ShardKey Shard, ulong TreeSize, ShardKey NamedBy, ulong Height, int EntryPosition)
 {
     /// <summary>The date of the closing whose first step it lacks; null if it lacks a named entry.</summary>

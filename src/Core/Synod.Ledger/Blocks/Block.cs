@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The value that is chosen in a slot: a header, entries, and the metadata that they commit to.</summary>
 /// <param name="EntryBytes">The entries' canonical bytes, in order, which the tree's leaves hash.</param>
 /// <param name="Entries">The decoded entries.</param>
 /// <param name="Attachments">The metadata that is not erased, in the order of the entries.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Block(
     BlockHeader Header,
     IReadOnlyList<ReadOnlyMemory<byte>> EntryBytes,
@@ -34,4 +37,5 @@ public sealed record Block(
 /// <param name="Position">The entry's position in its block, from 0.</param>
 /// <param name="Salt">The salt of the entry's commitment.</param>
 /// <param name="Metadata">The metadata, not empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Attachment(int Position, MetadataSalt Salt, Metadata Metadata);

@@ -1,10 +1,12 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.InteropServices;
 
 namespace Synod.Ledger;
 
 /// <summary>The bytes of a block (docs/reference/formats.md, "Block"), the value that Paxos decides.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BlockCodec
 {
     /// <summary>The block's bytes, made of its header, its <see cref="Block.EntryBytes"/> and its attachments.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// Removes metadata from the bytes of a block (docs/operate/erasure.md). Its header and its entries stay as they are, and with them its
 /// hash and every proof.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BlockErasure
 {
     /// <summary>The block without the metadata of some entries; the same bytes if none of them has metadata.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Synod.Ledger;
 /// </summary>
 /// <param name="Format">The first format whose programs know it.</param>
 /// <param name="Name">Names it in the log, as the cause of the raise.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StoreFeature(int Format, string Name)
 {
     /// <summary>This program's first write to a store whose format it only reads.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// The formats of stores (docs/reference/formats.md, "Formats of a store"). A program refuses a store whose format is above its
 /// <see cref="Newest"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StoreFormats
 {
     /// <summary>The oldest format that this program reads.</summary>

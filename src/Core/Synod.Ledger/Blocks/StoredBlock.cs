@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Synod.Ledger;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// A chosen block that is read back, or a part of one. An entry and its metadata are decoded at each access, since readers need only a few
 /// of the thousands.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StoredBlock
 {
     private readonly ReadOnlyMemory<byte> _bytes;
@@ -142,4 +144,5 @@ public sealed class StoredBlock
 /// <param name="Count">How many there are.</param>
 /// <param name="Entries">Their bytes, each with its length before it.</param>
 /// <param name="Attachments">Their attachments.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BlockPart(int First, int Count, Range Entries, Range Attachments);

@@ -1,9 +1,11 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.ComponentModel;
 
 namespace Synod.Ledger;
 
 /// <summary>The answer to <see cref="BulkTransactions"/> as bytes (docs/reference/formats.md, "Bulk results").</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BulkResults
 {
     /// <summary>The media type of such an answer.</summary>
@@ -72,6 +74,7 @@ public static class BulkResults
 /// <param name="Timestamp">The time of its entry's block; 0 if there is none.</param>
 /// <param name="Problem">The name of the problem (docs/reference/api/errors.md); empty if it was done.</param>
 /// <param name="Detail">A sentence about this occurrence of the problem; empty if it was done.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BulkResult(
     int Status, int Shard, ulong Height, ulong Index, Timestamp Timestamp, string Problem, string Detail)
 {
@@ -96,6 +99,7 @@ public readonly record struct BulkResult(
 /// Reads <see cref="BulkResults"/> one by one. Bytes that the writer would not have written are a <see cref="FormatException"/> that names
 /// the fault and its byte.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BulkResultReader
 {
     private const int MinSize = 2 + 1 + 2;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>A <see cref="StepBatch"/> as bytes. They travel between silos, and are never hashed, signed or kept.</summary>
@@ -6,6 +8,7 @@ namespace Synod.Ledger;
 /// with its terms, and with the vote and the decision if the kind has them. A row for a home ends with its further votes, after their
 /// count.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BulkSteps
 {
     // Shard, attempt, the longest asset, vote, and decision with its time. One further vote takes less than a decision.

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// Many transactions in binary form, for volumes at which JSON is too slow (docs/reference/formats.md, "Bulk transactions"). It is only
 /// used in the bodies of requests, and is never hashed, signed or stored.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BulkTransactions
 {
     /// <summary>The media type of such a body.</summary>
@@ -140,6 +143,7 @@ public static class BulkTransactions
 /// Reads <see cref="BulkTransactions"/> one by one into columns. Bytes that <see cref="BulkTransactions.Encode"/> would not have written
 /// are a <see cref="FormatException"/> that names the fault and its byte.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct BulkTransactionReader
 {
     // The least size of a transaction: id, transfers, terms, reference and metadata. It bounds the memory that a false count can reserve.

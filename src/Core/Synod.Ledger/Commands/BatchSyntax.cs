@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The rules for a batch of mixed commands that do not depend on the ledger's state.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BatchSyntax
 {
     /// <summary>The most items of an atomic batch, or of a preview.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -178,6 +179,7 @@ public sealed record CreateLedger(LedgerName Name, int Shards) : Command
 /// Records an account's balance in its shard's chain. The ledger's service issues this when a proof is requested; clients do not.
 /// </summary>
 /// <param name="Id">The account.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateBalance(AccountId Id) : Command;
 
 /// <summary>Records an account's totals at a date whose books are closed. The ledger's service issues this; clients do not.</summary>
@@ -185,6 +187,7 @@ public sealed record StateBalance(AccountId Id) : Command;
 /// <param name="Before">The date.</param>
 /// <param name="Debits">The posted debits that are effective before the date, from the shard's index.</param>
 /// <param name="Credits">The same of credits.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record StateClosedBalance(AccountId Id, Timestamp Before, Amount Debits, Amount Credits) : Command;
 
 /// <summary>Gives a shard a chart of a higher revision than it has. The ledger's service issues this; clients do not.</summary>
@@ -203,4 +206,5 @@ public sealed record SetChart(Chart Chart) : Command
 /// <param name="Name">The setting.</param>
 /// <param name="Value">Its new text; empty to remove it.</param>
 /// <param name="After">The position of the setting that it replaces; null if there must be none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ChangeSetting(string Name, string Value, ulong? After) : Command;

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// The rules for a command that do not depend on the ledger's state. A gateway reports a violation to its client; execution throws. Rules
 /// that depend on the state give a <see cref="Refusal"/> instead.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CommandSyntax
 {
     /// <summary>The message for a reservation with a date.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -18,6 +20,7 @@ public abstract record CrossShardCommand : Command
 /// <param name="IsPending">True if the transaction only reserves.</param>
 /// <param name="Transfers">Those of its transfers that touch the participant, in order.</param>
 /// <param name="Assets">The asset of each transfer.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PrepareTransaction(
     TransactionId Id, int Home, int Attempt, bool IsPending, TransferList Transfers, ValueList<Asset> Assets) : CrossShardCommand
 {
@@ -43,6 +46,7 @@ public sealed record PrepareTransaction(
 /// <summary>Asks the home to commit a transaction, after all participants have agreed.</summary>
 /// <param name="Transaction">The client's command: a <see cref="SubmitTransaction"/> or a <see cref="ReverseTransaction"/>.</param>
 /// <param name="Agreement">The others' votes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DecideTransaction(Command Transaction, Agreement Agreement) : CrossShardCommand
 {
     /// <summary>
@@ -55,6 +59,7 @@ public sealed record DecideTransaction(Command Transaction, Agreement Agreement)
 /// <summary>Asks the home to abort an attempt. It is a repeat if the attempt, or the transaction itself, is already decided.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Attempt">Which attempt, from 1.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AbortTransaction(TransactionId Id, int Attempt) : CrossShardCommand;
 
 /// <summary>Tells a participant that the home has posted its held leg, in full or in part.</summary>
@@ -62,6 +67,7 @@ public sealed record AbortTransaction(TransactionId Id, int Attempt) : CrossShar
 /// <param name="Position">The position in the participant's tree of the <see cref="TransactionPrepared"/>.</param>
 /// <param name="Decision">The home's entry with the decision.</param>
 /// <param name="Transfers">The posted transfers: those of the hold, each with at most its held amount.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CommitHold(
     TransactionId Id, ulong Position, EntryReference Decision, TransferList Transfers) : CrossShardCommand
 {
@@ -76,6 +82,7 @@ public sealed record CommitHold(
 /// <param name="Id">The transaction.</param>
 /// <param name="Position">The position in the participant's tree of the <see cref="TransactionPrepared"/>.</param>
 /// <param name="Decision">The home's entry with the decision.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReleaseHold(TransactionId Id, ulong Position, EntryReference Decision) : CrossShardCommand;
 
 /// <summary>

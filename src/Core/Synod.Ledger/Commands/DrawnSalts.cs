@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>Fills a buffer with unpredictable bytes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public delegate void RandomSource(Span<byte> buffer);
 
 /// <summary>
@@ -8,6 +11,7 @@ public delegate void RandomSource(Span<byte> buffer);
 /// together: alone, each costs more than the execution of its transaction.
 /// </summary>
 /// <param name="random">The source of the salts.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DrawnSalts(RandomSource random)
 {
     private const int AtOnce = 64;

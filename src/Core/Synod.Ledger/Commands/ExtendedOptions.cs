@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// Totals, bounds, expiries, dates of posting, replacements, debit limits, and overrides of freezes and limits. Bulk transactions and a
 /// consortium's orders have no bytes for these options.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ExtendedOptions
 {
     /// <summary>True if any of the commands has such an option.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>Estimates the bytes that the variable parts of commands and entries take, as objects or as JSON.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Footprint
 {
     // Without the ids of its accounts.

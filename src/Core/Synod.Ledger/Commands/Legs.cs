@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>Splits a transaction into its legs: the part of each shard.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Legs
 {
     /// <summary>

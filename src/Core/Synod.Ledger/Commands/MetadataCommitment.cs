@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Ledger;
 
 /// <summary>The salted hash by which a leaf commits to metadata that can be erased (docs/reference/formats.md, "Metadata").</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MetadataCommitment
 {
     // 'M'. RFC 6962 uses 0x00 for leaves and 0x01 for nodes.
@@ -54,6 +56,7 @@ public static class MetadataCommitment
 /// 32 random bytes in a metadata commitment, never used twice. Without them, the holder of a receipt could find short metadata, such as a
 /// name, by guessing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct MetadataSalt
 {
     /// <summary>The length in bytes.</summary>

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The outcome of a command.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record Outcome
 {
     private Outcome()

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Ledger;
 internal sealed record RepeatRefusal(AccountDebitLimit Limit) : Command;
 
 /// <summary>Refusals by debit limits that only a ledger's router knows to be final.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FinalRefusals
 {
     /// <summary>The limit that must warn of a refusal; null if no limit with a threshold has caused it.</summary>

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.ComponentModel;
 
 namespace Synod.Ledger;
 
@@ -7,6 +8,7 @@ namespace Synod.Ledger;
 /// a participant its <see cref="TransactionBatch.LegsOn">legs</see>. As a list, it creates a command at each access.
 /// </summary>
 /// <remarks>The arrays are kept, so the caller must not change them.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StepBatch : IReadOnlyList<Command>
 {
     private readonly StepTerms[] _terms;
@@ -124,6 +126,7 @@ public sealed class StepBatch : IReadOnlyList<Command>
 }
 
 /// <summary>The step that a <see cref="StepBatch"/> asks for.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum StepKind
 {
     /// <summary>Each row is a <see cref="PrepareTransaction"/>.</summary>
@@ -140,8 +143,10 @@ public enum StepKind
 /// <param name="Other">The transaction's other shard: the home for a participant, and the first participant for the home.</param>
 /// <param name="Attempt">The attempt, from 1.</param>
 /// <param name="Asset">The asset of all its accounts.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StepTerms(int Other, int Attempt, Asset Asset);
 
 /// <summary>A home's decision to commit a transaction.</summary>
 /// <param name="Time">The time of its block.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StepDecision(EntryReference Entry, Timestamp Time);

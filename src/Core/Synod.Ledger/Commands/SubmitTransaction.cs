@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -170,6 +171,7 @@ public sealed record SubmitTransaction(
 /// <summary>The options of a transaction: all but its id, transfers, reference and date. Few transactions have any.</summary>
 /// <param name="Pending">The terms of a pending transaction; null to post at once.</param>
 /// <param name="Metadata">The client's metadata for it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TransactionOptions(PendingTerms? Pending, Metadata Metadata)
 {
     /// <summary>True to post regardless of overdrafts.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections;
+using System.ComponentModel;
 
 namespace Synod.Ledger;
 
@@ -11,6 +12,7 @@ namespace Synod.Ledger;
 /// The bytes of a transaction are those of its entry (docs/reference/formats.md, "Entry"): id, transfers, reference. They are well-formed
 /// (<see cref="CommandSyntax"/>), and never change.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TransactionBatch : IReadOnlyList<SubmitTransaction>
 {
     private readonly byte[] _bytes;

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Ledger;
 
 /// <summary>Collects a <see cref="TransactionBatch"/>. It refuses malformed transactions.</summary>
 /// <param name="capacity">About how many transactions there will be.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TransactionBatchBuilder(int capacity)
 {
     // Two or three names of a common length.

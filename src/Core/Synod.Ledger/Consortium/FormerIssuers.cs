@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>Keeps a member from posting the new money that it reserved while it was the asset's issuer.</summary>
@@ -5,6 +7,7 @@ namespace Synod.Ledger;
 /// From <see cref="MemberList.WithFormerIssuerRule"/> on this is one of the <see cref="MemberRules"/>, which all members check. The rules
 /// of an older list cannot change, so there each member checks only its own commands, before it signs them.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FormerIssuers
 {
     /// <summary>The refusal of a member's command; null if the member may sign it.</summary>

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// The blocks of a consortium ledger. Every member must come to the same bytes, so nothing here depends on an option, or on metadata.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MemberBlocks
 {
     private const int MinExpiries = 1_024;
@@ -162,4 +165,5 @@ public static class MemberBlocks
 /// <param name="Outcomes">
 /// By the hash of each order in it: for each command that found room, the position of its new entry, or else its other outcome.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ExecutedBatches(BlockDraft Draft, IReadOnlyDictionary<Hash256, IReadOnlyList<(ulong Index, Outcome? Other)>> Outcomes);

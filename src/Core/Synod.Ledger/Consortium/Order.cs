@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// Commands of a member's clients, signed by the member (docs/reference/formats.md, "Order"). Of metadata it has only commitments.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Order
 {
     /// <summary>The most commands of an order.</summary>
@@ -87,6 +90,7 @@ public sealed class Order
 /// <summary>Consecutive commands of an order that have one author.</summary>
 /// <param name="Author">The author, as the member names it.</param>
 /// <param name="Commands">The commands: a <see cref="TransactionBatch"/>, or one of another kind.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OrderPart(AuthorId Author, IReadOnlyList<Command> Commands);
 
 /// <summary>The first byte of each item of an order.</summary>

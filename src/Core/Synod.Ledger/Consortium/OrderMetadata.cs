@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The metadata that an order commits to. Only the order's member has it, and stores it in its own copy of the block.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OrderMetadata
 {
     private readonly Dictionary<Hash256, (MetadataSalt Salt, Metadata Metadata)> _items = [];

@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.ComponentModel;
 
 namespace Synod.Ledger;
 
 /// <summary>Collects the commands of a member's order, and keeps their metadata out of it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OrderWriter
 {
     // Leaves room for the signature. The largest command has less than a third of this.

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The binary form of metadata (docs/reference/formats.md, "Metadata"), which commitments hash.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MetadataCodec
 {
     /// <summary>The bytes of metadata.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Synod.Ledger;
@@ -140,4 +141,5 @@ public static partial class EntryCodec
 /// <param name="Posted">The transfer, of which the entry posts one side; the default value if the entry only holds.</param>
 /// <param name="Reference">The reference of a decision; empty for none.</param>
 /// <param name="Prepared">The position of the entry whose hold it commits; null if it commits none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct PlainStep(TransactionId Id, bool IsDecision, Transfer Posted, Reference Reference, ulong? Prepared);

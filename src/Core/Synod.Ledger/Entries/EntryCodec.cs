@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The canonical bytes of an entry (docs/reference/formats.md, "Entry"), which a leaf of the Merkle tree hashes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class EntryCodec
 {
     private const byte Version = 1;

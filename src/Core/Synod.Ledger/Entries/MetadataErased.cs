@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.Serialization;
 using System.Text.Json.Serialization;
@@ -10,6 +11,7 @@ namespace Synod.Ledger;
 /// </summary>
 /// <param name="Owner">The account or the transaction whose metadata was erased.</param>
 /// <param name="Entries">The positions in the shard's tree of the entries that came with the metadata.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MetadataErased(MetadataOwner Owner, IReadOnlyList<ulong> Entries)
 {
     /// <summary>The name of the setting.</summary>

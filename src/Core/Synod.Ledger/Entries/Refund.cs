@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -86,6 +88,7 @@ public sealed record Refund(TransferList Original, ValueList<Amount> Before, Val
 }
 
 /// <summary>The transfers that undo a transaction: its posted ones, with the sides exchanged.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Reversal
 {
     /// <summary>The transfers that a transaction posted; null if it posted none.</summary>

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
@@ -9,6 +10,7 @@ namespace Synod.Ledger;
 /// <param name="Origin">The first line of the checkpoints.</param>
 /// <param name="Key">The public key: SPKI, DER.</param>
 /// <param name="Signature">The signature of the previous key; empty for the first key, and for a key that a person must trust anew.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ShardSigner(ulong Position, string Origin, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Signature)
 {
     /// <summary>The timeline of the entries that it signs.</summary>
@@ -19,6 +21,7 @@ public sealed record ShardSigner(ulong Position, string Origin, ReadOnlyMemory<b
 }
 
 /// <summary>The keys that a chain has named for its checkpoints, in order. Each tree is signed by exactly one of them. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SignerHistory : IReadOnlyList<ShardSigner>
 {
     private readonly ImmutableList<ShardSigner> _signers;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <content>From the last entry to a block: the hashes of the leaves, the tree, the state digest and the header.</content>
@@ -126,6 +128,7 @@ public sealed partial class BlockDraft
 }
 
 /// <summary>The leaves of consecutive entries of a draft. Any thread may hash them while more entries are added.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LeafHashing
 {
     private readonly ReadOnlyMemory<byte>[] _entries;

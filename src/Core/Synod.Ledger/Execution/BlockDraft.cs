@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Ledger;
@@ -10,6 +11,7 @@ namespace Synod.Ledger;
 /// A draft from <see cref="ShardState.Draft"/> takes commands until it is sealed; one from <see cref="ShardState.Replay(Block)"/> is
 /// already sealed. Once the state has advanced, a draft on the old head throws.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class BlockDraft
 {
     private readonly ShardState _state;
@@ -446,6 +448,7 @@ public sealed partial class BlockDraft
 }
 
 /// <summary>The effect of one entry of a block.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct EntryEffect
 {
     private readonly BlockEntries _entries;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace Synod.Ledger;
 /// lanes of a vector, so many blocks are hashed together.
 /// </summary>
 /// <remarks>It checks nothing: <see cref="ShardState.Replay(HashedBlock)"/> does. It may run ahead of that on another thread.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BlockHasher
 {
     // A batch fills all lanes, and stays in the processor's cache.
@@ -112,6 +115,7 @@ public sealed class BlockHasher
 }
 
 /// <summary>A block that a <see cref="BlockHasher"/> has read. It is not checked yet.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HashedBlock
 {
     internal HashedBlock(ReadOnlyMemory<byte> bytes, Block? block, in BlockHashes hashes)

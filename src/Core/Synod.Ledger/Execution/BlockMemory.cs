@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Synod.Ledger;
@@ -7,6 +8,7 @@ namespace Synod.Ledger;
 /// </summary>
 /// <param name="smallest">The length of the first array. A block may have one entry or thousands.</param>
 /// <param name="largest">The length of the largest array. Each is twice as long as the one before.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BlockArena<T>(int smallest, int largest)
 {
     private T[] _array = [];

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Ledger;
@@ -387,6 +388,7 @@ internal sealed class BlockReplay
 /// A block does not follow from the state below it. The replica then stops: either the block or the replica is wrong, and continuing would
 /// spread the error.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BlockRefusedException : Exception
 {
     internal BlockRefusedException(ShardKey shard, ulong height, int? entryPosition, string reason, Exception? inner = null)

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Ledger;
 /// <param name="Shard">The number of the other shard.</param>
 /// <param name="Needed">How far that shard must be.</param>
 /// <param name="Named">The entry that it must have; null if the dependency is on a closing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Dependency(int Entry, int Shard, ChainProgress Needed, EntryReference? Named)
 {
     /// <summary>The dependencies of a block that was replayed on a state, and is not committed yet.</summary>

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// Keeps clients from writing erased metadata back. New metadata in its place needs a revision, since a change has no id, and a late retry
 /// looks like a new one. An erasure also raises an account's revision, since a client may have read the metadata just before it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ErasedMetadata
 {
     /// <summary>The command that refuses all changes which name a revision from before an account's erasure.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Ledger;
 /// <param name="transactions">Those of the requested transactions that exist.</param>
 /// <param name="accountMetadata">The metadata of the requested accounts; null for erased metadata.</param>
 /// <param name="aborts">The last aborted attempt of each requested transaction; null for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class History(
     IReadOnlyDictionary<TransactionId, KnownTransaction> transactions,
     IReadOnlyDictionary<AccountId, Metadata?> accountMetadata,
@@ -93,4 +96,5 @@ public sealed class History(
 /// <summary>The last attempt at a transaction that its home aborted.</summary>
 /// <param name="Attempt">Its number, from 1.</param>
 /// <param name="Index">The position in the home's tree of the <see cref="TransactionAborted"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct AbortedAttempt(int Attempt, ulong Index);

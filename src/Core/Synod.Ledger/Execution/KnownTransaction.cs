@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The facts of earlier blocks about a transaction.</summary>
@@ -7,6 +9,7 @@ namespace Synod.Ledger;
 /// <param name="Resolution">The entry that ended its reservation; null for none.</param>
 /// <param name="ResolutionIndex">That entry's position in the shard's tree.</param>
 /// <param name="ReversedBy">The reversal that undid the last remaining amount; null while some amount is not reversed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KnownTransaction(
     TransactionEntry Creation,
     ulong Index,
@@ -76,4 +79,5 @@ public sealed record KnownTransaction(
 /// <param name="Revision">Its number, from 1.</param>
 /// <param name="Index">The position of its entry in the shard's tree.</param>
 /// <param name="Metadata">All of the metadata after it; null if that was erased.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct KnownChange(int Revision, ulong Index, Metadata? Metadata);

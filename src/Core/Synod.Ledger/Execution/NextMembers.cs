@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// The settings by which the members of a consortium agree on their next list (docs/operate/members.md). The block after which a quorum has
 /// the same list is the last one of the present members.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NextMembers
 {
     /// <summary>The names of the members, by the text of the list that they ask for.</summary>

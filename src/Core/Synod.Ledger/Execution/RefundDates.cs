@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The rule that a new refund is not dated on an earlier day of the ledger than its original.</summary>
@@ -5,6 +7,7 @@ namespace Synod.Ledger;
 /// It is a rule for commands, not for entries: older chains have such refunds, and versions may differ in their zones' rules. So no replay
 /// checks it, and neither does the execution of a consortium's orders, which all members must compute alike.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RefundDates
 {
     /// <summary>The refusal of a refund's date; null if the date is allowed, or the original has posted nothing.</summary>

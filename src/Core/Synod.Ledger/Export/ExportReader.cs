@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -10,6 +11,7 @@ namespace Synod.Ledger;
 /// Reads an export file record by record (docs/reference/formats.md, "Export file"). It checks only the file's framing and checksums; a
 /// <see cref="ChainAuditor"/> checks the content of the records.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ExportReader
 {
     private readonly Stream _stream;

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>A record of an export file (docs/reference/formats.md, "Export file").</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ExportRecord
 {
     private ExportRecord()

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -9,6 +10,7 @@ namespace Synod.Ledger;
 /// and its newest checkpoint, then <see cref="End"/>. A file that was not ended reads as cut off.
 /// </summary>
 /// <remarks>It neither flushes nor closes the stream. After an exception the file is not to be used.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ExportWriter
 {
     private readonly Stream _stream;

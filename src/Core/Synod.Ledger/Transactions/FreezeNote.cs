@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Security.Cryptography;
 
 namespace Synod.Ledger;
@@ -7,6 +8,7 @@ namespace Synod.Ledger;
 /// scheduled payments (docs/internals/cross-shard.md, "Freezes").
 /// </summary>
 /// <remarks>A note is never removed, so that a delayed copy of its first change cannot apply again.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FreezeNote
 {
     private const string Prefix = "freezes/";

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -49,6 +51,7 @@ public readonly record struct HomeCursor(int Home, ulong Position);
 /// <summary>The newest prepared leg of an account, at a moment when all its legs belonged to pending transactions.</summary>
 /// <param name="Account">The account.</param>
 /// <param name="Position">The position of the leg's entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct NewestLeg(AccountId Account, ulong Position);
 
 /// <summary>A participant's prepared legs at one moment.</summary>
@@ -56,4 +59,5 @@ public readonly record struct NewestLeg(AccountId Account, ulong Position);
 /// <param name="Cursors">The cursor of each shard that decides a marked leg.</param>
 /// <param name="HasMore">True if legs were left out because of a limit.</param>
 /// <param name="Newest">The position of the newest leg that was asked for, even if it is marked or left out; null if there is none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OpenLegs(IReadOnlyList<Hold> Holds, IReadOnlyList<HomeCursor> Cursors, bool HasMore, ulong? Newest);

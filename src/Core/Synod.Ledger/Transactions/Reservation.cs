@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Synod.Ledger;
@@ -5,6 +6,7 @@ namespace Synod.Ledger;
 /// <summary>The amounts that a pending transaction holds until it is posted, voided or expired.</summary>
 /// <param name="Id">The transaction.</param>
 /// <param name="Expiry">The block time from which it counts as expired; null for never.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Reservation(TransactionId Id, TransferList Transfers, Timestamp? Expiry)
 {
     /// <summary>
@@ -118,6 +120,7 @@ public sealed record Capture(TransactionId Reservation, bool IsLast, ulong? Prev
 /// <summary>A part of a reservation that its home has posted, for a participant.</summary>
 /// <param name="Id">The part's transaction.</param>
 /// <param name="IsLast">True if nothing of the reservation is left.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct CapturedPart(TransactionId Id, bool IsLast)
 {
     /// <summary>Position in the home's tree of the part before it, which the participant must have posted; null for the first.</summary>

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Proofs;
 
 /// <summary>The texts that members sign as their ballots (docs/reference/formats.md, "Ballots").</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BallotText
 {
     internal const string VoteWord = "vote";

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Proofs;
@@ -8,6 +9,7 @@ namespace Synod.Proofs;
 /// <param name="Slot">The slot of both ballots.</param>
 /// <param name="Lie">The contradiction in words: "two votes in block 8,040, round 0".</param>
 /// <param name="Text">The two ballots as signed notes, one after the other.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Evidence(string Origin, string Member, ulong Slot, string Lie, string Text)
 {
     /// <summary>The most characters of evidence.</summary>

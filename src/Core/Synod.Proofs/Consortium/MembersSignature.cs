@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Proofs;
@@ -10,6 +11,7 @@ namespace Synod.Proofs;
 /// <param name="AreFinals">True for finals of a quorum; false for votes of all.</param>
 /// <param name="Round">Their round.</param>
 /// <param name="Ballots">Each member's number and signature, in rising order.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MembersSignature(bool AreFinals, int Round, IReadOnlyList<(int Member, ReadOnlyMemory<byte> Signature)> Ballots)
 {
     /// <summary>The most bytes of one: the votes of ten members.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Proofs;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Proofs;
 /// Nothing here does I/O: load the tiles of <see cref="TilesFor"/>, then build. The proof is empty if the earlier tree is empty,
 /// or of the same size.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConsistencyProof
 {
     /// <summary>The tiles that <see cref="Build"/> needs, each once.</summary>

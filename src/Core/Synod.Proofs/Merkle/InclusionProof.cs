@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Proofs;
 
 /// <summary>Proof that an entry is in a tree (RFC 6962 §2.1.1): the hashes of the siblings from its leaf up to the root.</summary>
@@ -5,6 +7,7 @@ namespace Synod.Proofs;
 /// Nothing here does I/O: load the tiles of <see cref="TilesFor"/>, then build. The tiles may belong to a larger tree than the
 /// proof's.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InclusionProof
 {
     /// <summary>The tiles that <see cref="Build"/> needs, each once.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 
 namespace Synod.Proofs;
@@ -7,6 +8,7 @@ namespace Synod.Proofs;
 /// of the size, at most 64. They suffice to append entries, and to compute the root and the new hashes of the tiles.
 /// </summary>
 /// <remarks>Not thread-safe. To be able to undo appends, work on a <see cref="Clone"/>.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MerkleFrontier
 {
     // By height. An element counts only if the size has that bit. Each block clones the array, so it is no longer than needed.

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Synod.Proofs;
@@ -6,6 +7,7 @@ namespace Synod.Proofs;
 /// The hashes of a Merkle tree as RFC 6962 §2.1 defines them. The first byte distinguishes a leaf from a node, so that a node
 /// cannot pass for an entry.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MerkleHash
 {
     private const byte LeafPrefix = 0;

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Synod.Proofs;
 
 /// <summary>One tile of a tree (C2SP tlog-tiles): 256 hashes of complete subtrees over 256^level entries each.</summary>
 /// <param name="Level">The tile's level; at level 0 the hashes are leaf hashes.</param>
 /// <param name="Number">The tile's number within its level, from 0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct TileId(int Level, ulong Number)
 {
     /// <summary>How many hashes a full tile has.</summary>
@@ -24,6 +27,7 @@ public readonly record struct TileId(int Level, ulong Number)
 /// <summary>Consecutive hashes of one tile.</summary>
 /// <param name="Offset">The place of the first of them in the tile, 0 to 255.</param>
 /// <param name="Hashes">The hashes; they do not pass the tile's end.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TileRun(TileId Tile, int Offset, IReadOnlyList<Hash256> Hashes)
 {
     /// <summary>Splits consecutive hashes of one level by tile.</summary>

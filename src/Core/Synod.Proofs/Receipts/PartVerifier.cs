@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.InteropServices;
 using System.Text;
 
@@ -10,6 +11,7 @@ namespace Synod.Proofs;
 /// <remarks>A <see cref="ProofException"/> counts its part in the whole text, and its line in that part.</remarks>
 /// <param name="trusted">The keys that the verifier trusts, each under the origin for which it trusts it.</param>
 /// <param name="policy">The witnesses that must have cosigned each part; null for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PartVerifier(IReadOnlyList<VerifierKey> trusted, WitnessPolicy? policy)
 {
     // A UTF-16 code unit takes up to three bytes in UTF-8.

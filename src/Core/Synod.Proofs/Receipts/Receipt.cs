@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
@@ -13,6 +14,7 @@ namespace Synod.Proofs;
 /// <param name="Path">The inclusion proof, the leaf's sibling first; at most 64 hashes.</param>
 /// <param name="Note">The signed checkpoint of a tree that holds the entry.</param>
 /// <exception cref="ArgumentException">The entry is empty, or the path longer than that of any tree.</exception>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Receipt(ReadOnlyMemory<byte> Entry, ulong Index, IReadOnlyList<Hash256> Path, SignedNote Note)
 {
     /// <summary>The most characters that a receipt may have: more than any entry and any note need.</summary>

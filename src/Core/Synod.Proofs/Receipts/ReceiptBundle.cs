@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Proofs;
@@ -8,6 +9,7 @@ namespace Synod.Proofs;
 /// </summary>
 /// <param name="Parts">The proofs, at least one.</param>
 /// <exception cref="ArgumentException">There is no part, or the note of one contains a proof's first line.</exception>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReceiptBundle(IReadOnlyList<Receipt> Parts)
 {
     /// <summary>The most characters that a file may have: enough for the largest entry and its legs on all shards.</summary>

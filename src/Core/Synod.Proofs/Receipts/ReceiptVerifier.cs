@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.ComponentModel;
 using System.Text.Unicode;
 
 namespace Synod.Proofs;
@@ -11,6 +12,7 @@ namespace Synod.Proofs;
 /// line is signed, leads to the signed root, or names the signer. Signatures by other keys, such as those of witnesses, are
 /// ignored unless a <see cref="WitnessPolicy"/> lists them, as C2SP demands. A change in their lines goes unnoticed.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ReceiptVerifier
 {
     /// <summary>Verifies a receipt of one part.</summary>

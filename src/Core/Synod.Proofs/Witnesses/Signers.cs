@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Math.EC.Rfc8032;
@@ -9,6 +10,7 @@ namespace Synod.Proofs;
 /// <param name="origin">The log's origin.</param>
 /// <param name="seed">The private key: 32 secret bytes.</param>
 /// <exception cref="ArgumentException">The origin cannot be a key's name, or the seed has another length.</exception>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LogSigner(string origin, ReadOnlySpan<byte> seed)
 {
     private readonly Ed25519Pair _pair = new(origin, Ed25519Key.LogType, seed);
@@ -24,6 +26,7 @@ public sealed class LogSigner(string origin, ReadOnlySpan<byte> seed)
 /// <param name="name">The name of the witness's key.</param>
 /// <param name="seed">The private key: 32 secret bytes. A cosignature does not cover the name, so each name needs its own seed.</param>
 /// <exception cref="ArgumentException">The name cannot be a key's name, or the seed has another length.</exception>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Cosigner(string name, ReadOnlySpan<byte> seed)
 {
     private readonly Ed25519Pair _pair = new(name, Ed25519Key.WitnessType, seed);

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Grains;
 
 /// <summary>
@@ -24,6 +26,7 @@ public sealed class SynodKey(string secret) : IOutgoingGrainCallFilter
 /// </summary>
 /// <param name="right">The right, for the whole ledger.</param>
 [AttributeUsage(AttributeTargets.Method)]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TakesAttribute(Right right) : Attribute
 {
     /// <summary>The right.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
@@ -9,6 +10,7 @@ using Orleans.Runtime.Hosting;
 namespace Synod.Grains;
 
 /// <summary>Adds the ledger's grains to a silo.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SynodGrains
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Numerics;
 using System.Text;
 
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// <summary>Adds accounts up, by asset and by the first parts of their ids.</summary>
 /// <param name="parts">How many leading parts of the ids make a group; 0 for one group.</param>
 /// <param name="most">The maximum number of sums; null for no limit.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AccountSumsBuilder(int parts, int? most = null)
 {
     private readonly Dictionary<(string Group, Asset Asset), RunningSum> _sums = [];

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
@@ -7,6 +8,7 @@ namespace Synod.Ledger;
 /// A shard's accounts in the order of their ids, byte for byte. It is immutable, so any thread may read it. An account is identified by its
 /// place: its number in the order of opening, from 0.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AccountsById
 {
     // Sorts after every character of an id.
@@ -105,6 +107,7 @@ public sealed class AccountsById
 /// <summary>
 /// A point-in-time view of a shard's accounts, with their names and other immutable data. Any thread may read it while the shard runs.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AccountNames
 {
     private readonly AccountOrder _order;

@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>How far a chain has come, in the measures that other shards depend on. Each of them only grows.</summary>
 /// <param name="TreeSize">How many entries it has.</param>
 /// <param name="ClosedBefore">The date of its newest first step of a closing; zero for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ChainProgress(ulong TreeSize, Timestamp ClosedBefore)
 {
     /// <summary>The progress of the chain that led to a state.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Ledger;
@@ -87,6 +88,7 @@ public sealed record LedgerDeletion(LedgerName Name, LedgerState State, int Step
 /// <summary>The newest step of its ledger's deletion that a shard has taken. Its state keeps it in a setting.</summary>
 /// <param name="State">The shard's state.</param>
 /// <param name="Step">The step's number; 0 for none.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ShardStage(LedgerState State, int Step)
 {
     /// <summary>True if the shard has its last block.</summary>

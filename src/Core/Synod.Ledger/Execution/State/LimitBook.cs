@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>The debit limits of a shard's accounts. An account's array never changes, so other threads may read it.</summary>
@@ -32,6 +34,7 @@ internal sealed class LimitBook
 }
 
 /// <summary>The debit limits of one account after a block. Later blocks do not change it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AccountLimits
 {
     private readonly LimitCounter[] _counters;

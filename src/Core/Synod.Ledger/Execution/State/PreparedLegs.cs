@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Synod.Ledger;
 /// </summary>
 /// <remarks>Marks may change while the next block is executed, but not while one is committed, or by two threads at once.</remarks>
 /// <param name="state">The shard's state.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PreparedLegs(ShardState state)
 {
     private HoldBook Book => state.HoldBook;

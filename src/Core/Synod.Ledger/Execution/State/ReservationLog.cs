@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// The reservations across shards that a shard's newest blocks have captured in part or ended. Participants ask for these, instead of
 /// asking about each open reservation. The log is only in memory, and begins at the snapshot from which the state was loaded.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ReservationLog
 {
     // The log keeps one change for this many open reservations. A participant that falls further behind asks about all its legs again,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Synod.Ledger;
@@ -12,6 +13,7 @@ namespace Synod.Ledger;
 /// Not thread-safe. A <see cref="BlockDraft"/> executes a block and only reads this state, which changes in <see cref="Commit"/>.
 /// To undo a draft, drop it.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ShardState
 {
     private MerkleFrontier _frontier = new();

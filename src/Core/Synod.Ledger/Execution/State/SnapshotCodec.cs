@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// The encoding of a shard's state (docs/reference/formats.md, "Snapshot"), so that a start need not replay the chain. A snapshot is
 /// derived data: one that cannot be read is dropped.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class SnapshotCodec
 {
     // Version 1 has no list of holds, version 2 no closing, no changed accounts, no parts of reservations and no settings, version 3 no

@@ -1,9 +1,12 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
 /// A point-in-time copy of a shard's state, from which a snapshot is written while the shard goes on. It takes 16 bytes an
 /// account. Any thread may read it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StateCopy
 {
     private readonly (ulong Number, Reservation Reservation)[] _pendings;

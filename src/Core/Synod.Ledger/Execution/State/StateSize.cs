@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Synod.Ledger;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace Synod.Ledger;
 /// <param name="Pending">Open reservations, their legs on other shards, and their part of their accounts' totals and limits.</param>
 /// <param name="Grants">Grants and their notes.</param>
 /// <param name="Ledgers">Open shards, the list of ledgers, and API keys.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct StateSize(long Accounts, long Pending, long Grants, long Ledgers)
 {
     // An account's row, its slots in hash tables, the head of its statement, and its place in the order of a search.
@@ -116,6 +119,7 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
 }
 
 /// <summary>A leader's limit on the state of a shard. A replay has none, since processes differ in memory.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IStateLimit
 {
     /// <summary>The bytes that the shard may add now, as <see cref="StateSize"/> counts them; 0 or less for none.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text;
 
 namespace Synod.Ledger;
@@ -6,6 +7,7 @@ namespace Synod.Ledger;
 /// The posted totals of the accounts whose ids begin with a prefix, copied between two blocks. Any thread may add them up while the
 /// shard goes on.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TotalsCopy
 {
     // A page is too small for the large object heap, which is seldom collected.

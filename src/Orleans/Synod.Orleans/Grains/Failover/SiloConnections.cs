@@ -1,8 +1,11 @@
+using System.ComponentModel;
+
 namespace Synod.Grains;
 
 /// <summary>
 /// Lets the program that hosts a silo detect and report broken connections to other silos. Resolve it from the silo's services.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SiloConnections
 {
     private readonly SiloHeartbeats _heartbeats;

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Orleans.Storage;
 
 namespace Synod.Grains;
 
 /// <summary>The ports of a silo: those of every host, and those that only Synod's grains need.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPorts : HostPorts
 {
     private readonly ConcurrentDictionary<int, IGrainStorage> _slotStorages = [];

@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Globalization;
 
 namespace Synod.Grains;
 
 /// <summary>The version of the protocol between the silos of a cluster.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SiloProtocol
 {
     /// <summary>
@@ -23,6 +25,7 @@ public static class SiloProtocol
 /// <summary>The version of Synod in a silo.</summary>
 /// <param name="Protocol">Its <see cref="SiloProtocol.Version"/>.</param>
 /// <param name="Program">The version of its program or packages; null if the silo does not report one.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SiloVersion(int Protocol, string? Program)
 {
     private string Description => string.Create(

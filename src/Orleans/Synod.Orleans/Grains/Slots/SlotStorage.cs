@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Orleans.Storage;
 using Synod.Consensus;
 
@@ -31,6 +32,7 @@ internal sealed class SlotStorage(ClusterPorts ports) : ILifecycleParticipant<IS
 
 /// <summary>The grain state of a slot: an acceptor's promise and vote. It is always stored as the binary slot record.</summary>
 [GenerateSerializer, Alias("synod.SlotVotes")]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SlotVotes
 {
     [NonSerialized]
@@ -62,6 +64,7 @@ public sealed class SlotVotes
 /// <summary>
 /// Stores <see cref="SlotVotes"/> as the bare slot record, so that silos and a single server can open each other's tables.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SlotVotesSerializer : IGrainStorageSerializer
 {
     /// <inheritdoc/>
