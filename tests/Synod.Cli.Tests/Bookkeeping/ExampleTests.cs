@@ -22,7 +22,6 @@ public sealed class ExampleTests : IAsyncDisposable
         new("*:agents:*")
         {
             Asset = Euro,
-            Overdraft = Overdraft.Unlimited,
             DebitLimits = [new(LimitPeriod.Week, Euro.ToAmount(20)) { WarnAtPercent = 80 }],
         },
     ];
@@ -78,6 +77,18 @@ public sealed class ExampleTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task An_agent_pays_nothing_that_the_credits_have_not_paid()
+    {
+        await OpenAsync(shards: 1, credits: 100);
+        var alone = new Transfer(AccountId.Parse("acme:agents:writer"), Sales, Euro.ToAmount(1));
+
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(
+            () => _ledger.Client.SubmitAsync(Books, new SubmitTransaction(TransactionId.Parse("call-1"), alone)));
+
+        Assert.Equal(ProblemCodes.InsufficientFunds, refusal.Problem.Code);
+    }
+
+    [Fact]
     public async Task An_agent_is_reported_at_four_fifths_of_its_budget()
     {
         await OpenAsync(shards: 1, credits: 100);
@@ -111,7 +122,7 @@ public sealed class ExampleTests : IAsyncDisposable
 
     private async Task OpenAsync(int shards, decimal credits)
     {
-        await _ledger.Client.CreateLedgerAsync(Books, shards);
+        await _ledger.Client.CreateLedgerAsync(new CreateLedger(Books, shards) { Together = shards > 1 ? 1 : null });
         await _ledger.Client.SetChartAsync(Books, Rules);
         var topUp = new Transfer(Bank, AccountId.Parse("acme:credits"), Euro.ToAmount(credits));
         await _ledger.Client.SubmitAsync(Books, new SubmitTransaction(TransactionId.Parse("top-up"), topUp));
