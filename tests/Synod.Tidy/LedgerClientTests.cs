@@ -17,7 +17,7 @@ public class LedgerClientTests
     [
         "SubmitAsync", "SubmitManyAsync", "SubmitBatchAsync", "PostAsync", "CaptureAsync", "VoidAsync", "SettleAsync", "CorrectAsync",
         "ReverseAsync", "ChangeMetadataAsync", "ReadTransactionAsync", "FindTransactionAsync", "ListTransactionsAsync",
-        "OpenAccountAsync", "OpenAccountWithLimitsAsync", "ChangeAccountAsync", "ReadAccountAsync", "ReadAccountsAsync",
+        "OpenAccountAsync", "ChangeAccountAsync", "ReadAccountAsync", "ReadAccountsAsync",
         "FindAccountAsync", "FindAccountsAsync", "SumBalancesAsync", "ReadStatementAsync", "ChangeGrantAsync", "ListGrantsAsync",
         "ReadMonthAsync", "CloseMonthAsync", "SumPeriodBalancesAsync", "ReadPeriodStatementAsync", "ReadVerifiedStatementAsync",
         "VerifiedReceiptAsync", "WatchAsync",

@@ -74,11 +74,6 @@ public sealed partial class LedgerClient
     public Task<Written<AccountDetails>> OpenAccountAsync(OpenAccount account, CancellationToken cancellationToken = default) =>
         Client.OpenAccountAsync(Name, account, cancellationToken);
 
-    /// <inheritdoc cref="SynodLimits.OpenAccountWithLimitsAsync"/>
-    public Task<Written<AccountDetails>> OpenAccountWithLimitsAsync(
-        OpenAccount account, IReadOnlyList<DebitLimit> limits, CancellationToken cancellationToken = default) =>
-        Client.OpenAccountWithLimitsAsync(Name, account, limits, cancellationToken);
-
     /// <inheritdoc cref="ISynodClient.ChangeAccountAsync"/>
     public Task<AccountDetails> ChangeAccountAsync(ChangeAccount change, CancellationToken cancellationToken = default) =>
         Client.ChangeAccountAsync(Name, change, cancellationToken);

@@ -120,45 +120,15 @@ public sealed class LedgerClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_account_is_opened_with_its_limits_and_a_repeat_undoes_no_later_change()
+    public async Task An_account_is_opened_with_the_limits_of_the_chart_and_then_gets_its_own()
     {
-        var opened = await _shop.OpenAccountWithLimitsAsync(Agent, [PerDay(10)]);
-        await _shop.ChangeAccountAsync(new ChangeAccount(Agent.Id) { DebitLimits = [PerDay(30)] });
-        var repeated = await _shop.OpenAccountWithLimitsAsync(Agent, [PerDay(10)]);
+        await _service.Client.SetChartAsync(Shop, [new ChartRule("*") { Asset = Euro, DebitLimits = [PerDay(10)] }]);
 
-        Assert.Equal((true, "Day 1000"), (opened.IsNew, LimitsOf(opened.Value)));
-        Assert.Equal((false, "Day 3000"), (repeated.IsNew, LimitsOf(repeated.Value)));
-    }
+        var opened = await _shop.OpenAccountAsync(Agent);
+        var raised = await _shop.ChangeAccountAsync(new(Agent.Id) { DebitLimits = [PerDay(30)] });
+        var repeated = await _shop.OpenAccountAsync(Agent);
 
-    [Fact]
-    public async Task A_repeat_gives_the_limits_to_an_account_that_was_left_without_them()
-    {
-        await _shop.OpenAccountAsync(Agent);
-        await _shop.ChangeAccountAsync(new ChangeAccount(Agent.Id) { Status = AccountStatus.Frozen });
-        await _shop.ChangeAccountAsync(new ChangeAccount(Agent.Id) { Status = AccountStatus.Open });
-
-        var repeated = await _shop.OpenAccountWithLimitsAsync(Agent, [PerDay(10)]);
-
-        Assert.Equal("Day 1000", LimitsOf(repeated.Value));
-    }
-
-    [Fact]
-    public async Task Given_limits_replace_those_of_the_chart_for_the_same_period()
-    {
-        var rule = new ChartRule("agent") { Asset = Euro, DebitLimits = [PerDay(50), new(LimitPeriod.Month, Euro.ToAmount(90))] };
-        await _service.Client.SetChartAsync(Shop, [rule, new ChartRule("*")]);
-
-        var opened = await _shop.OpenAccountWithLimitsAsync(Agent, [PerDay(10)]);
-
-        Assert.Equal("Day 1000, Month 9000", LimitsOf(opened.Value));
-    }
-
-    [Fact]
-    public async Task Malformed_limits_open_no_account()
-    {
-        await Assert.ThrowsAsync<ArgumentException>(() => _shop.OpenAccountWithLimitsAsync(Agent, [PerDay(10), PerDay(20)]));
-
-        Assert.Null(await _shop.FindAccountAsync(Agent.Id));
+        Assert.Equal(("Day 1000", "Day 3000", "Day 3000"), (LimitsOf(opened.Value), LimitsOf(raised), LimitsOf(repeated.Value)));
     }
 
     private static DebitLimit PerDay(decimal euros) => new(LimitPeriod.Day, Euro.ToAmount(euros));

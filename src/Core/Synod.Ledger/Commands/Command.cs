@@ -7,7 +7,10 @@ namespace Synod.Ledger;
 public abstract record Command;
 
 /// <summary>Opens an account.</summary>
-/// <remarks>It gets its debit limits from the chart of accounts, or from the client's <c>OpenAccountWithLimitsAsync</c>.</remarks>
+/// <remarks>
+/// To open it with debit limits, set <see cref="ChartRule.DebitLimits"/> in its rule of the chart. It then gets them in the same step.
+/// Otherwise it pays without a limit until a <see cref="ChangeAccount"/> gives it one.
+/// </remarks>
 /// <param name="Id">
 /// The account's name. A second command with it is a repeat if the settings are the same, and otherwise a conflict.
 /// </param>
