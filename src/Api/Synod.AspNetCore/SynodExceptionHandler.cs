@@ -36,17 +36,28 @@ internal sealed partial class SynodExceptionHandler(IProblemDetailsService probl
         var level = status >= StatusCodes.Status500InternalServerError ? LogLevel.Warning : LogLevel.Debug;
         LogResponse(log, level, exception, status);
 
+        httpContext.Response.Clear();
         httpContext.Response.StatusCode = status;
-        var context = new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = problem, Exception = exception };
-        if (!await problems.TryWriteAsync(context))
-        {
-            // The request does not accept JSON. It gets it all the same, since a bare status would lose the code.
-            await Results.Problem(problem).ExecuteAsync(httpContext);
-        }
+        httpContext.Response.Headers.CacheControl = "no-store";
 
+        // While a controller is the endpoint, MVC takes the problem, and writes nothing unless the controller has [ApiController].
+        var endpoint = httpContext.GetEndpoint();
+        httpContext.SetEndpoint(null);
+        await WriteAsync(new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = problem, Exception = exception });
+        httpContext.SetEndpoint(endpoint);
         return true;
     }
 
+    private async Task WriteAsync(ProblemDetailsContext context)
+    {
+        if (!await problems.TryWriteAsync(context))
+        {
+            // The request does not accept JSON. It gets it all the same, since a bare status would lose the code.
+            await Results.Problem(context.ProblemDetails).ExecuteAsync(context.HttpContext);
+        }
+    }
+
+    // No detail advises a retry: that pays twice if the application's route makes a new id for each request.
     private static ProblemDetails? ProblemOf(Exception exception) => exception switch
     {
         SynodProblemException refusal when UsersRefusals.Contains(refusal.Problem.Code) =>
@@ -54,12 +65,12 @@ internal sealed partial class SynodExceptionHandler(IProblemDetailsService probl
         SynodOutcomeUnknownException => new ProblemDetails
         {
             Status = StatusCodes.Status504GatewayTimeout,
-            Detail = "The request may have taken effect. Send the same request again to learn its outcome.",
+            Detail = "The ledger did not respond. The request may have taken effect.",
         },
         SynodUnavailableException or SynodProblemException { Status: 408 or 429 or 502 or 503 or 504 } => new ProblemDetails
         {
             Status = StatusCodes.Status503ServiceUnavailable,
-            Detail = "The ledger is unavailable. Send the same request again later.",
+            Detail = "The ledger is unavailable.",
         },
         _ => null,
     };

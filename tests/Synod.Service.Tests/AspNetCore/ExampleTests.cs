@@ -20,7 +20,6 @@ public class ExampleTests
         builder.Logging.ClearProviders();
         builder.Services.AddSynodTestLedger().DeclareSynodLedger(Books.Ledger).AddSynodProblemDetails();
         await using var app = builder.Build();
-        app.UseExceptionHandler();
         app.MapPut("/wallets/{customer}/top-ups/{id}", TopUpAsync);
         app.MapGet("/wallets/{customer}", ReadAsync);
         app.MapPut("/wallets/{customer}/orders/{order}", ReserveAsync);

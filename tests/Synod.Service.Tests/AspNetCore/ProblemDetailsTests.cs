@@ -2,10 +2,12 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Synod.Client;
+using Synod.Gateway.Tests;
 using Synod.Ledger;
 using Synod.Testing;
 
@@ -29,7 +31,7 @@ public class ProblemDetailsTests
         await service.Client.SetChartAsync(books.Name, [new ChartRule("*") { Asset = euro }]);
         var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => books.SubmitAsync(new(TransactionId.Parse("t"), transfer)));
 
-        var (status, body) = await RespondAsync(refusal, accept);
+        var (status, body) = await new Application { Accept = accept }.RespondAsync(refusal);
 
         Assert.Contains(Secret, refusal.Message, StringComparison.Ordinal);
         Assert.Equal((422, "urn:synod:problem:insufficient-funds"), (status, (string?)body["type"]));
@@ -51,9 +53,9 @@ public class ProblemDetailsTests
     [InlineData(422, "of-a-later-version", 500)]
     public async Task Only_the_refusals_that_a_user_can_cause_keep_their_status_and_code(int ofLedger, string code, int ofApplication)
     {
-        var refusal = new SynodProblemException(ofLedger, new Problem("urn:synod:problem:" + code, "Refused.", ofLedger, Secret));
+        var refusal = RefusalOf(ofLedger, code);
 
-        var (status, body) = await RespondAsync(refusal);
+        var (status, body) = await new Application { UsesExceptionHandler = true }.RespondAsync(refusal);
 
         Assert.Equal(ofApplication, status);
         Assert.Equal(status < 500, (string?)body["type"] == refusal.Type);
@@ -63,40 +65,118 @@ public class ProblemDetailsTests
     [Fact]
     public async Task An_unknown_outcome_differs_from_an_outage()
     {
-        var (ofOutage, outage) = await RespondAsync(new SynodUnavailableException(Secret));
-        var (ofUnknown, unknown) = await RespondAsync(new SynodOutcomeUnknownException(Secret));
+        var (ofOutage, outage) = await new Application().RespondAsync(new SynodUnavailableException(Secret));
+        var (ofUnknown, unknown) = await new Application().RespondAsync(new SynodOutcomeUnknownException(Secret));
 
         Assert.Equal((503, 504), (ofOutage, ofUnknown));
         Assert.Contains("may have taken effect", (string?)unknown["detail"], StringComparison.Ordinal);
         Assert.DoesNotContain(Secret, outage.ToJsonString() + unknown.ToJsonString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("Production", false, "/minimal")]
+    [InlineData("Production", false, "/mvc")]
+    [InlineData("Production", true, "/mvc")]
+    [InlineData("Development", false, "/minimal")]
+    [InlineData("Development", false, "/mvc")]
+    [InlineData("Development", true, "/minimal")]
+    public async Task One_line_is_enough_in_every_pipeline(string environment, bool usesExceptionHandler, string route)
+    {
+        var application = new Application { Environment = environment, UsesExceptionHandler = usesExceptionHandler, Route = route };
+        var refusal = RefusalOf(404, ProblemCodes.AccountNotFound);
+
+        var (status, body) = await application.RespondAsync(refusal);
+
+        Assert.Equal(404, status);
+        Assert.Equal(refusal.Type, (string?)body["type"]);
+        Assert.DoesNotContain(Secret, body.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_fault_of_the_application_reaches_the_server_or_the_developer_unchanged()
+    {
+        var fault = RefusalOf(401, ProblemCodes.Unauthorized);
+
+        // The test server passes an unhandled exception to its client.
+        var thrown = await Assert.ThrowsAsync<SynodProblemException>(() => new Application().RespondAsync(fault));
+        var (status, page) = await new Application { Environment = "Development" }.RespondAsync(fault);
+
+        Assert.Same(fault, thrown);
+        Assert.Equal(500, status);
+        Assert.Equal(fault.Message, (string?)page["detail"]);
+    }
+
+    [Theory]
+    [InlineData(422, ProblemCodes.InsufficientFunds, LogLevel.Debug)]
+    [InlineData(503, ProblemCodes.NoQuorum, LogLevel.Warning)]
+    public async Task The_log_gets_the_detail_and_warns_only_of_an_outage(int status, string code, LogLevel level)
+    {
+        var application = new Application();
+
+        await application.RespondAsync(RefusalOf(status, code));
+
+        var line = Assert.Single(application.Log.Lines, one => one.Text.Contains(Secret, StringComparison.Ordinal));
+        Assert.Equal(level, line.Level);
+    }
+
     [Fact]
     public async Task An_application_adds_to_the_response_from_the_exception()
     {
-        var (_, body) = await RespondAsync(
-            new SynodUnavailableException("For staff."), customize: context => context.ProblemDetails.Detail = context.Exception?.Message);
+        var application = new Application { Customize = context => context.ProblemDetails.Detail = context.Exception?.Message };
+
+        var (_, body) = await application.RespondAsync(new SynodUnavailableException("For staff."));
 
         Assert.Equal("For staff.", (string?)body["detail"]);
     }
 
-    private static async Task<(int Status, JsonObject Body)> RespondAsync(
-        Exception error, string accept = "application/json", Action<ProblemDetailsContext>? customize = null)
+    private static SynodProblemException RefusalOf(int status, string code) =>
+        new(status, new Problem("urn:synod:problem:" + code, "Refused.", status, Secret));
+
+    /// <summary>An application whose routes throw, and the request that it gets.</summary>
+    private sealed class Application
     {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.WebHost.UseTestServer();
-        builder.Logging.ClearProviders();
-        builder.Services.AddSynodProblemDetails().AddProblemDetails(options => options.CustomizeProblemDetails = customize);
-        await using var app = builder.Build();
-        app.UseExceptionHandler();
-        app.MapGet("/", () => Task.FromException(error));
-        await app.StartAsync();
-        using var http = app.GetTestClient();
-        http.DefaultRequestHeaders.Add("Accept", accept);
+        public string Environment { get; init; } = "Production";
 
-        using var response = await http.GetAsync("/");
+        public bool UsesExceptionHandler { get; init; }
 
-        Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
-        return ((int)response.StatusCode, (await response.Content.ReadFromJsonAsync<JsonObject>())!);
+        public Action<ProblemDetailsContext>? Customize { get; init; }
+
+        public string Route { get; init; } = "/minimal";
+
+        public string Accept { get; init; } = "application/json";
+
+        public LogSink Log { get; } = new();
+
+        public async Task<(int Status, JsonObject Body)> RespondAsync(Exception error)
+        {
+            var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = Environment });
+            builder.WebHost.UseTestServer();
+            builder.Logging.ClearProviders().AddProvider(Log).AddFilter("Synod.AspNetCore", LogLevel.Debug);
+            builder.Services.AddSingleton(error).AddControllers().AddApplicationPart(typeof(FailingController).Assembly);
+            builder.Services.AddSynodProblemDetails().AddProblemDetails(options => options.CustomizeProblemDetails = Customize);
+            await using var app = builder.Build();
+            if (UsesExceptionHandler)
+            {
+                app.UseExceptionHandler();
+            }
+
+            app.MapGet("/minimal", () => Task.FromException(error));
+            app.MapControllers();
+            await app.StartAsync();
+            using var http = app.GetTestClient();
+            http.DefaultRequestHeaders.Add("Accept", Accept);
+
+            using var response = await http.GetAsync(Route);
+
+            Assert.Equal("application/problem+json", response.Content.Headers.ContentType?.MediaType);
+            return ((int)response.StatusCode, (await response.Content.ReadFromJsonAsync<JsonObject>())!);
+        }
     }
+}
+
+/// <summary>A controller without [ApiController], for which MVC writes no problem details.</summary>
+public sealed class FailingController(Exception error) : ControllerBase
+{
+    [HttpGet("/mvc")]
+    public Task Fail() => Task.FromException(error);
 }
