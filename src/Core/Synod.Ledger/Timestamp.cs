@@ -20,8 +20,7 @@ public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestam
     public static Timestamp Max { get; } = new((1L << 53) - 1);
 
     /// <summary>The timestamp of a clock's reading; times outside the range become its nearest end.</summary>
-    public static Timestamp From(DateTimeOffset time) =>
-        new(Math.Clamp((time.UtcTicks - DateTimeOffset.UnixEpoch.UtcTicks) / TimeSpan.TicksPerMicrosecond, 0, Max.Microseconds));
+    public static Timestamp From(DateTimeOffset time) => Clamped(MicrosecondsOf(time - DateTimeOffset.UnixEpoch));
 
     /// <summary>Reads a time of <see cref="Rfc3339"/>, or one without an offset as UTC; false for anything else.</summary>
     public static bool TryParse(string? text, out Timestamp timestamp)
@@ -63,10 +62,10 @@ public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestam
     public static bool operator >=(Timestamp left, Timestamp right) => left.Microseconds >= right.Microseconds;
 
     /// <summary>A later time; <see cref="Max"/> at the latest.</summary>
-    public static Timestamp operator +(Timestamp time, TimeSpan span) => From(time.ToDateTimeOffset() + span);
+    public static Timestamp operator +(Timestamp time, TimeSpan span) => Clamped(time.Microseconds + MicrosecondsOf(span));
 
     /// <summary>An earlier time; the start of 1970 at the earliest.</summary>
-    public static Timestamp operator -(Timestamp time, TimeSpan span) => From(time.ToDateTimeOffset() - span);
+    public static Timestamp operator -(Timestamp time, TimeSpan span) => Clamped(time.Microseconds - MicrosecondsOf(span));
 
     /// <summary>The time from <paramref name="right"/> to <paramref name="left"/>.</summary>
     public static TimeSpan operator -(Timestamp left, Timestamp right) => left.ToDateTimeOffset() - right.ToDateTimeOffset();
@@ -74,4 +73,8 @@ public readonly record struct Timestamp(long Microseconds) : ITextValue<Timestam
     // There is no implicit conversion back, since it would make each comparison of the two types ambiguous.
     /// <summary>The same time in whole microseconds. Times before 1970 or after <see cref="Max"/> become the nearer of the two.</summary>
     public static implicit operator Timestamp(DateTimeOffset time) => From(time);
+
+    private static Timestamp Clamped(long microseconds) => new(Math.Clamp(microseconds, 0, Max.Microseconds));
+
+    private static long MicrosecondsOf(TimeSpan span) => span.Ticks / TimeSpan.TicksPerMicrosecond;
 }

@@ -48,7 +48,8 @@ public class TimestampTests
         Assert.Equal(Make.At(8), Make.At(5) + span);
         Assert.Equal(Make.At(2), Make.At(5) - span);
         Assert.Equal(-span, Make.At(5) - Make.At(8));
-        Assert.Equal(Timestamp.Max, Timestamp.Max + span);
+        Assert.Equal(Timestamp.Max, Make.At(5) + TimeSpan.MaxValue);
+        Assert.Equal(Make.At(0), Make.At(5) - TimeSpan.MaxValue);
     }
 
     [Theory]
