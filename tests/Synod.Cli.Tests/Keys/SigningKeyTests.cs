@@ -1,5 +1,6 @@
 using Synod.Client;
 using Synod.Ledger;
+using Synod.Proofs;
 
 namespace Synod.Cli.Tests;
 
@@ -66,6 +67,35 @@ public sealed class SigningKeyTests : IDisposable
             var run = await server.RunAsync(args);
             Assert.True(run.Code == ExitCode.Ok, run.Error);
             return run;
+        }
+    }
+
+    [Fact]
+    public async Task The_client_verifies_a_statement_with_the_key_from_before_a_change()
+    {
+        await using var server = await RunningServer.StartAsync(Data);
+        await server.OpenBankAsync();
+        using var http = new HttpClient { BaseAddress = new Uri(server.Url) };
+        var books = Patient.Client(http).ForLedger(Bank);
+        var deposit = new Transfer(AccountId.Parse("cash"), AccountId.Parse("customers:42"), new Amount(7));
+        var january = new DateOnly(2026, 1, 1);
+        var first = await books.Client.ReadKeysAsync(Bank);
+        await books.SubmitAsync(new(TransactionId.Parse("t-2"), deposit) { EffectiveAt = (await books.ReadMonthAsync(january)).From });
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["signing-key", "change", "--data", Data])).Code);
+        await Eventually.ReadAsync(() => books.Client.ReadKeyChangesAsync(Bank), changes => changes != "");
+        await books.CloseMonthAsync(january);
+        using var saved = new MemoryStream();
+
+        var statement = await books.ReadVerifiedStatementAsync(deposit.Credit, january, saved, first);
+
+        Assert.Equal((1, 7), ((int)statement.Postings, (int)statement.Closing));
+        Assert.Equal(ProofFault.UnknownSigner, Assert.Throws<ProofException>(VerifyWithoutChange).Fault);
+
+        void VerifyWithoutChange()
+        {
+            var verifier = new StatementVerifier(null, first);
+            verifier.Add(saved.ToArray());
+            verifier.Finish();
         }
     }
 

@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Text;
+using Synod.Client;
+using Synod.Ledger;
+using Synod.Proofs;
 using Synod.Server;
 using static Synod.Cli.Tests.Following;
 
@@ -65,6 +68,23 @@ public sealed class WitnessedReceiptTests : IAsyncLifetime, IDisposable
         Assert.Matches(@"witnessed by w\.example at [\d-]{10}T[\d:]{8}Z", (await RunAsync("", verify)).Out);
         Assert.Equal("w.example", report.GetProperty("witnesses")[0].GetProperty("name").GetString());
         Assert.False(withoutPolicy.TryGetProperty("witnesses", out _));
+    }
+
+    [Fact]
+    public async Task The_client_verifies_a_statement_with_the_keys_and_witnesses_of_its_options()
+    {
+        using var http = new HttpClient { BaseAddress = new Uri(_server.Url) };
+        var client = new SynodClient(http, new SynodClientOptions
+        {
+            Retry = Patient.Retry,
+            TrustedKeys = TrustedKeys.Parse(await File.ReadAllTextAsync(_scratch["keys"])),
+            Witnesses = WitnessPolicy.Parse(await File.ReadAllTextAsync(_scratch["served"])),
+        });
+
+        var statement = await client.ReadVerifiedStatementAsync(LedgerName.Parse("bank"), AccountId.Parse("cash"), new(2026, 1, 1));
+
+        // A proof lists only the witnesses that a policy has verified.
+        Assert.Single(statement.End.Proof.Witnesses);
     }
 
     [Fact]
