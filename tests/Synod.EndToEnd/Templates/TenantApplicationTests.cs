@@ -130,6 +130,8 @@ public sealed class TenantApplicationTests(PackageFeed feed, ITestOutputHelper l
             Setup, "DeclareSynodLedger(WalletLedger.Declaration)",
             """DeclareSynodLedgers("tenant-", new() { Chart = WalletLedger.Declaration.Chart })""");
         _app.Edit(Setup, "AddSynodSubscription<IInbox>(WalletLedger.Name", "AddSynodSubscriptions<IInbox>(\"tenant-\"");
+        _app.Edit(Wallet, "LedgerClient books", "ISynodClient client");
+        _app.Edit(Wallet, "books.", "client.ForLedger(WalletLedger.Name).");
         _app.Edit(Wallet, "WalletLedger.Name", "SubscriberKey.Parse(this.GetPrimaryKeyString()).Ledger");
         _app.Edit(Wallet, "private static void RequireAccessToBank", "private void RequireAccessToBank");
         _app.Edit(Wallet, "^{WalletLedger.WalletPrefix}", "^tenant-[0-9]+/{WalletLedger.WalletPrefix}");
