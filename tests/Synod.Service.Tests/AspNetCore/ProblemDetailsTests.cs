@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Synod.Client;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
@@ -111,11 +112,11 @@ public class ProblemDetailsTests
     [InlineData(503, ProblemCodes.NoQuorum, LogLevel.Warning)]
     public async Task The_log_gets_the_detail_and_warns_only_of_an_outage(int status, string code, LogLevel level)
     {
-        var application = new Application();
+        using var log = new LogSink();
 
-        await application.RespondAsync(RefusalOf(status, code));
+        await new Application { Log = log }.RespondAsync(RefusalOf(status, code));
 
-        var line = Assert.Single(application.Log.Lines, one => one.Text.Contains(Secret, StringComparison.Ordinal));
+        var line = Assert.Single(log.Lines, one => one.Text.Contains(Secret, StringComparison.Ordinal));
         Assert.Equal(level, line.Level);
     }
 
@@ -145,7 +146,7 @@ public class ProblemDetailsTests
 
         public string Accept { get; init; } = "application/json";
 
-        public LogSink Log { get; } = new();
+        public ILoggerProvider Log { get; init; } = NullLoggerProvider.Instance;
 
         public async Task<(int Status, JsonObject Body)> RespondAsync(Exception error)
         {
