@@ -48,7 +48,7 @@ internal sealed class ClusterStore(bool slotGrains) : ConfigurationProvider, ICo
     /// <summary>Gives the cluster's client an <see cref="ISynodClient"/>, unless the test has registered one.</summary>
     public static void AddTo(IClientBuilder client)
     {
-        client.AddOutgoingGrainCallFilter(KeyedGrains.SendKeyAsync);
+        client.AddOutgoingGrainCallFilter(KeyedReferences.SendKeyAsync);
         var connection = ApiConnection.Of(client);
         client.Services.TryAddSingleton<ISynodClient>(services => connection.CreateClient(services, options: null));
         LedgerDeclarations.AddLastTo(client.Services);

@@ -52,6 +52,22 @@ public sealed class GrainCallerTests(GrainCallerTests.Tenants tenants) : IClassF
             () => Grains("ten").GetGrain<INumberedClerk>(0x10).ReadContextOfActivationAsync());
 
     [Fact]
+    public async Task A_key_reaches_a_method_that_streams_and_a_cast_of_its_reference()
+    {
+        var narrator = Grains("north").GetGrain<INarrator>("north/story");
+        var untyped = Grains("north").GetGrain(narrator.GetGrainId());
+
+        // Each item needs a call of its own.
+        Assert.Equal([North, North, North], await narrator.StreamCallerAsync(3).WithBatchSize(1).ToListAsync());
+        Assert.Equal([North], await untyped.AsReference<INarrator>().StreamCallerAsync(1).ToListAsync());
+        foreach (var others in new IGrainFactory[] { Grains("writer"), Cluster.Client })
+        {
+            await Assert.ThrowsAsync<UnauthorizedAccessException>(
+                async () => await others.GetGrain<INarrator>("north/story").StreamCallerAsync(1).ToListAsync());
+        }
+    }
+
+    [Fact]
     public async Task The_clusters_own_client_has_no_key()
     {
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => Cluster.Client.GetGrain<IClerk>("north/till").DescribeCallerAsync());
