@@ -12,12 +12,14 @@ internal sealed class ClusterClock(TimeProvider clock) : ConfigurationProvider, 
 {
     // All silos share it, so that their ledgers agree on the time.
     private readonly TimeProvider _ofLedgers = TestClock.Of(clock);
+    private readonly ClockReminders _reminders = new(clock);
 
     public void AddTo(ISiloBuilder silo)
     {
         silo.Services.AddSingleton(clock).UseTimeProviderForBackgroundAreas(TimeProvider.System);
         silo.Services.PostConfigure<SynodSiloOptions>(options => options.Clock = _ofLedgers);
         silo.AddStartupTask(AcceptAsync, ServiceLifecycleStage.RuntimeInitialize);
+        _reminders.AddTo(silo);
     }
 
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
