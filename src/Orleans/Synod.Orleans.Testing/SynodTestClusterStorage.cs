@@ -1,3 +1,4 @@
+using Synod.Orleans;
 using Synod.Orleans.Testing;
 
 namespace Orleans.TestingHost;
@@ -12,8 +13,8 @@ public static class SynodTestClusterStorage
     public static TestClusterBuilder AddSynodGrainStorage(this TestClusterBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return builder.ConfigureHostConfiguration(configuration => configuration.Add(new MemoryStateRows()))
-            .AddSiloBuilderConfigurator<MemoryStateRows.Configurator>();
+        return builder.ConfigureHostConfiguration(configuration => configuration.Add(new ClusterStates()))
+            .AddSiloBuilderConfigurator<ClusterStates.Configurator>();
     }
 
     /// <inheritdoc cref="AddSynodGrainStorage(TestClusterBuilder)"/>

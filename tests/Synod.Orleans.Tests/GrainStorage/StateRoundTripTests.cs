@@ -5,7 +5,6 @@ using Orleans.Configuration;
 using Orleans.Storage;
 using Orleans.TestingHost;
 using Synod.Azurite;
-using Synod.Orleans.Testing;
 using Synod.Silo;
 
 namespace Synod.Orleans.Tests.States;

@@ -9,7 +9,6 @@ using Orleans.Serialization;
 using Orleans.Storage;
 using Orleans.Versions.Compatibility;
 using Synod.Ledger;
-using Synod.Orleans.Testing;
 
 namespace Synod.Orleans.Tests.States;
 

@@ -1,7 +1,7 @@
 using Synod.Hosting;
 using Synod.Storage.Memory;
 
-namespace Synod.Orleans.Testing;
+namespace Synod.Orleans;
 
 /// <summary>One silo's view of a store in memory. The votes and keys outlive the silo, and its index ends with it.</summary>
 internal sealed class MemoryStoreView(MemoryStore shared) : Store

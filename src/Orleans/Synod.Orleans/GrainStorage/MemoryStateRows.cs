@@ -1,18 +1,14 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Orleans.Providers;
 using Orleans.Runtime.Hosting;
 using Orleans.Serialization.Serializers;
 using Orleans.Storage;
-using Orleans.TestingHost;
 
-namespace Synod.Orleans.Testing;
+namespace Synod.Orleans;
 
-/// <summary>The grain states of one test cluster. Orleans' storage in memory is made of grains, and would lose them with a silo.</summary>
-/// <remarks>It is a source of configuration for the same reason as <see cref="ClusterStore"/>.</remarks>
-internal sealed class MemoryStateRows : ConfigurationProvider, IConfigurationSource, IStateRows
+/// <summary>The grain states of one test. Orleans' storage in memory is made of grains, and would lose them with a silo.</summary>
+internal sealed class MemoryStateRows : IStateRows
 {
     private const string Default = ProviderConstants.DEFAULT_STORAGE_PROVIDER_NAME;
 
@@ -22,8 +18,6 @@ internal sealed class MemoryStateRows : ConfigurationProvider, IConfigurationSou
         this,
         services.GetKeyedService<IGrainStorageSerializer>(Default) ?? StateSerializer.Choose(silo.Services, services),
         services.GetRequiredService<IActivatorProvider>()));
-
-    public IConfigurationProvider Build(IConfigurationBuilder builder) => this;
 
     public Task<StoredBytes?> ReadAsync(StateKey key) => Task.FromResult(_rows.GetValueOrDefault(key));
 
@@ -45,15 +39,4 @@ internal sealed class MemoryStateRows : ConfigurationProvider, IConfigurationSou
     private static StoredBytes NewRow(byte[] data) => new(data, Guid.NewGuid().ToString("N"));
 
     private StoredBytes? Find(StateKey key, string etag) => _rows.TryGetValue(key, out var row) && row.ETag == etag ? row : null;
-
-    /// <summary>Finds the rows in the configuration of a <see cref="TestCluster"/>'s silo.</summary>
-    internal sealed class Configurator : IHostConfigurator
-    {
-        public void Configure(IHostBuilder hostBuilder)
-        {
-            var rows = (hostBuilder.GetConfiguration() as IConfigurationRoot)?.Providers.OfType<MemoryStateRows>().FirstOrDefault()
-                ?? throw new InvalidOperationException("Only silos that run in the test's process can keep grain state in its memory.");
-            hostBuilder.UseOrleans(rows.AddTo);
-        }
-    }
 }
