@@ -5,7 +5,17 @@ using Synod.Client;
 using Synod.HostedApp;
 using Synod.Orleans;
 
-return await SynodHost.RunAsync(args, ConfigureBuilder, ConfigureApp);
+using var agent = Environment.GetEnvironmentVariable("VARIANT") == "monitored" ? MonitoringAgent.Attach() : null;
+try
+{
+    return await SynodHost.RunAsync(args, ConfigureBuilder, ConfigureApp);
+}
+catch (NotSupportedException e)
+{
+    // An unhandled exception could leave a core dump.
+    await Console.Error.WriteLineAsync(e.Message);
+    return 1;
+}
 
 // Tests choose a variant with the variable VARIANT.
 static void ConfigureBuilder(WebApplicationBuilder builder)
@@ -51,5 +61,7 @@ static void ConfigureApp(WebApplication app)
         return next(http);
     });
     app.MapGet("/notes/{key}", (string key, IGrainFactory grains) => grains.GetGrain<INotebook>(key).ReadAsync()).AllowAnonymous();
+    app.MapGet("/settings/{key}", (string key) => app.Configuration[key]).AllowAnonymous();
+    app.MapGet("/debug", (ILogger<Notes> log) => log.IsEnabled(LogLevel.Debug)).AllowAnonymous();
     app.MapGet("/inline", (IOptions<SocketTransportOptions> sockets) => sockets.Value.UnsafePreferInlineScheduling).AllowAnonymous();
 }

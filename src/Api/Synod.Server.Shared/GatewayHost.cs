@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Synod.Engine.Access;
 using Synod.Engine.Hosts;
@@ -101,12 +102,15 @@ internal sealed class GatewayHost
     };
 
     /// <summary>Begins a web application that listens on the addresses.</summary>
-    public WebApplicationBuilder CreateBuilder()
+    /// <param name="settings">Arguments for its configuration, which may name another content root.</param>
+    public WebApplicationBuilder CreateBuilder(IEnumerable<string> settings)
     {
         // No file in the working directory configures the program. The program's own folder is not watched for changed settings: a single
         // file may lie above the data, or in a home directory, and the watch covers the whole tree.
+        string[] arguments = ["--hostBuilder:reloadConfigOnChange=false", .. settings];
+        var contentRoot = new ConfigurationBuilder().AddCommandLine(arguments).Build()[WebHostDefaults.ContentRootKey];
         var builder = WebApplication.CreateBuilder(
-            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
+            new WebApplicationOptions { ContentRootPath = contentRoot ?? AppContext.BaseDirectory, Args = arguments });
         builder.WebHost.UseUrls(Urls).ConfigureSynodKestrel().LimitSynodConnections(ProcessLimits.Connections);
 
         // Allocates the buffer before data arrives. That costs 4 KiB for an idle connection, and saves a system call for each request.
@@ -147,7 +151,7 @@ internal sealed class GatewayHost
     /// <param name="configure">Adds the host's logging, and whatever else is its own.</param>
     public WebApplication Build(string name, ILedgerService ledgers, LastBackup backup, Action<WebApplicationBuilder> configure)
     {
-        var builder = CreateBuilder();
+        var builder = CreateBuilder(settings: []);
         configure(builder);
         AddServices(builder, name);
         builder.Services.AddSynodGateway(GatewayOptions).AddSingleton(ledgers).AddSingleton(backup);

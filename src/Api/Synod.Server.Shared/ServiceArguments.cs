@@ -6,7 +6,8 @@ namespace Synod.Server.Shared;
 
 /// <summary>The part of a command line that sets <see cref="ServiceOptions"/>.</summary>
 /// <param name="make">Makes each option.</param>
-internal sealed class ServiceArguments(OptionMaker make)
+/// <param name="always">Makes those of <see cref="AlwaysFromVariables"/>.</param>
+internal sealed class ServiceArguments(OptionMaker make, OptionMaker always)
 {
     private readonly Option<string?> _publicUrl = make.Text(
         "--public-url", "URL", "The URL at which clients reach this process through a proxy, such as https://ledger.example.com.");
@@ -23,7 +24,7 @@ internal sealed class ServiceArguments(OptionMaker make)
         "Allow webhooks to use plain HTTP and any address, including loopback and private networks.");
 
     // A single server reads this variable too: to ignore it would leave the service open to every caller.
-    private readonly Option<string?> _firstKey = new OptionMaker(Environment.GetEnvironmentVariable).Text(
+    private readonly Option<string?> _firstKey = always.Text(
         "--first-key", "HASH",
         "The SHA-256 hash of the first administrator API key, in hex. Used only if the service has never had a key.");
 
@@ -75,10 +76,10 @@ internal sealed class ServiceArguments(OptionMaker make)
         + "The database keeps the value. Default: the stored one, at first confirm.");
 
     // A single server reads this variable too, so that an orchestrator can set it without changing the command line.
-    private readonly Option<bool> _mustExist = new OptionMaker(Environment.GetEnvironmentVariable).Flag(
+    private readonly Option<bool> _mustExist = always.Flag(
         "--must-exist", "Refuse to create a store, even with --create. Set it after the first start if the process cannot remember it.");
 
-    private readonly Option<bool> _create = new OptionMaker(Environment.GetEnvironmentVariable).Flag(
+    private readonly Option<bool> _create = always.Flag(
         "--create", "Create a store although the process has no lasting folder to remember it. Pass it only at the first start.");
 
     private readonly Option<int?> _indexCacheMib = make.Number(
@@ -113,6 +114,12 @@ internal sealed class ServiceArguments(OptionMaker make)
         limit => new ShardOptions { StateLimitMib = limit });
 
     private readonly Option<LogFormat> _log = make.Format("--log", "The log format: text or JSON.");
+
+    /// <summary>Makes the options of a service. <see cref="AlwaysFromVariables"/> read the process's variables.</summary>
+    public ServiceArguments(OptionMaker make)
+        : this(make, new OptionMaker(Environment.GetEnvironmentVariable))
+    {
+    }
 
     private enum Failover
     {

@@ -5,7 +5,8 @@ namespace Synod.Server.Shared;
 /// <summary>The entry of a program that serves until it is stopped.</summary>
 internal static class ServiceProgram
 {
-    private const int UsageExitCode = 2;
+    /// <summary>The exit code for a mistyped option.</summary>
+    public const int UsageExitCode = 2;
 
     /// <summary>Parses the command line, with its <c>@FILE</c>s, and serves.</summary>
     /// <param name="description">The first line of the help text.</param>

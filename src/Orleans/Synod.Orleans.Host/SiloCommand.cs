@@ -6,6 +6,8 @@ namespace Synod.Silo;
 /// <summary>The silo as a program: <c>Synod.Silo</c>, <c>synod silo</c> and applications.</summary>
 internal static class SiloCommand
 {
+    private const string Description = "Run Synod as a silo of an Orleans cluster.";
+
     /// <summary>Below the 30 s after which most supervisors kill a process.</summary>
     internal static readonly TimeSpan MaxStop = TimeSpan.FromSeconds(25);
 
@@ -38,12 +40,32 @@ internal static class SiloCommand
     }
 
     /// <summary>Parses a command line, serves, and returns the exit code.</summary>
-    public static Task<int> RunAsync(string[] arguments, SiloProgram program)
+    public static Task<int> RunAsync(string[] arguments, SiloProgram.Stock program)
     {
         var settings = new SiloSettings();
-        return ServiceProgram.RunAsync(
-            "Run Synod as a silo of an Orleans cluster.", program is SiloProgram.Application ? settings.OfApplication : settings.All,
-            arguments, PostgresUrl.HidePasswords, ServeParsedAsync);
+        return ParseAndServeAsync(Description, settings, settings.All, arguments, program);
+    }
+
+    /// <summary>The same for an application, whose command line also has the settings of its configuration.</summary>
+    public static async Task<int> RunAsync(string[] arguments, SiloProgram.Application program)
+    {
+        var settings = new SiloSettings();
+        var line = new ApplicationArguments(arguments, settings.OfApplication, isFromTool: false);
+        if (line.Problems.Count > 0)
+        {
+            await Console.Error.WriteLineAsync(string.Join('\n', line.Problems));
+            return ServiceProgram.UsageExitCode;
+        }
+
+        return await ParseAndServeAsync(
+            $"{Description} Other arguments, such as --ConnectionStrings:app=VALUE, are settings of the application.", settings,
+            settings.OfApplication, [.. line.OfSilo], program with { Settings = line.Settings });
+    }
+
+    private static Task<int> ParseAndServeAsync(
+        string description, SiloSettings settings, IEnumerable<Option> options, string[] arguments, SiloProgram program)
+    {
+        return ServiceProgram.RunAsync(description, options, arguments, PostgresUrl.HidePasswords, ServeParsedAsync);
 
         async Task<int> ServeParsedAsync(ParseResult parsed, CancellationToken stop)
         {

@@ -14,5 +14,8 @@ internal abstract record SiloProgram
     {
         /// <summary>The application's own grain classes.</summary>
         public IReadOnlyList<Type> Grains { get; init; } = GrainClasses.FindForeign();
+
+        /// <summary>The <see cref="ApplicationArguments.Settings"/> from its command line.</summary>
+        public IReadOnlyList<string> Settings { get; init; } = [];
     }
 }

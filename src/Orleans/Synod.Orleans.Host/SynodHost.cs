@@ -10,7 +10,14 @@ public static class SynodHost
     /// Runs <c>synod silo</c> with the application's grains, services and routes, until SIGTERM or Ctrl+C. The host sets up Orleans, the
     /// ledger, <c>ISynodClient</c>, the default grain storage, reminders, the web server, logging and telemetry.
     /// </summary>
-    /// <param name="args">The options of <c>synod silo</c>, and <c>--grain-storage</c>. Each also has a <c>SYNOD_*</c> variable.</param>
+    /// <remarks>
+    /// In a <c>WebApplicationFactory</c>, and for <c>dotnet ef</c>, the host opens no store and reads no <c>SYNOD_*</c> variable. The
+    /// ledger, grain state and reminders are then in memory, and a failure is thrown.
+    /// </remarks>
+    /// <param name="args">
+    /// The options of <c>synod silo</c> and <c>--grain-storage</c>, each of which also has a <c>SYNOD_*</c> variable, and settings for the
+    /// application's configuration, such as <c>--ConnectionStrings:app=VALUE</c>.
+    /// </param>
     /// <param name="configureBuilder">
     /// Adds the application's services, as before <c>builder.Build()</c>. <c>builder.UseOrleans</c> adds to the host's silo.
     /// </param>
@@ -28,10 +35,11 @@ public static class SynodHost
         if (BuildTool.OfProcess is { } build)
         {
             throw new NotSupportedException(
-                $"SynodHost opens its store before it builds the application, so the build tool {build.Name} cannot run it. "
+                $"The build tool {build.Name} would start the application's hosted services without their ledger, so SynodHost refuses. "
                 + "Fetch the OpenAPI document from the running application instead.");
         }
 
-        return SiloCommand.RunAsync(args, new SiloProgram.Application(configureBuilder, configureApp));
+        var program = new SiloProgram.Application(configureBuilder, configureApp);
+        return HostTools.AwaitsHost(args) ? ToolHost.RunAsync(args, program) : SiloCommand.RunAsync(args, program);
     }
 }

@@ -116,6 +116,37 @@ public sealed class SynodHostTests : IAsyncLifetime, IDisposable
         Assert.Equal(["middleware"], paid.Headers.GetValues("Seen-By"));
     }
 
+    [FactIf(Has.Azurite)]
+    public async Task Its_command_line_configures_the_application_and_a_monitoring_agent_does_not_move_the_books_into_memory()
+    {
+        _scratch.Write("appsettings.Staging.json", """{"FromFile": "read", "Region": "of the file"}""");
+        string[] settings =
+        [
+            "--ConnectionStrings:app=Host=db;Database=shop", "--Logging:LogLevel:Synod.HostedApp", "Debug", "--environment", "Staging",
+            "--contentRoot", _scratch.Root, "Region=north",
+        ];
+
+        await using var silo = await HostedSilo.StartAsync("monitored", [.. settings, .. Stores, "--alone"]);
+
+        Assert.Equal("Host=db;Database=shop", await silo.Http.GetStringAsync("/settings/ConnectionStrings:app"));
+        Assert.Equal("read", await silo.Http.GetStringAsync("/settings/FromFile"));
+        Assert.Equal("north", await silo.Http.GetStringAsync("/settings/Region"));
+        Assert.Equal("true", await silo.Http.GetStringAsync("/debug"));
+        Assert.True(File.Exists(_scratch["signing.key"]));
+    }
+
+    [TheoryIf(Has.Azurite)]
+    [InlineData("", "--must-exists", 2, "Unknown option --must-exists. Did you mean --must-exist?")]
+    [InlineData("", "--applicationName=Synod.HostedApp", 1, "--store or SYNOD_STORE is missing.")]
+    [InlineData("monitored", "--applicationName=Synod.HostedApp", 1, "set DOTNET_APPLICATIONNAME instead")]
+    public async Task A_doubtful_command_line_starts_nothing(string variant, string argument, int expected, string cause)
+    {
+        var (exitCode, _, error) = await Tool.TryAsync(HostedSilo.Command(variant, [argument]));
+
+        Assert.Equal(expected, exitCode);
+        Assert.Contains(cause, error, StringComparison.Ordinal);
+    }
+
     [TheoryIf(Has.Azurite)]
     [InlineData("", "", "--grain-storage or SYNOD_GRAIN_STORAGE is missing.")]
     [InlineData("", "postgres://shop:sesame@", "--grain-storage is invalid.")]

@@ -1,6 +1,6 @@
 namespace Synod.Orleans.Testing.Tests;
 
-/// <summary>An application's grain with a daily reminder. It stores the time of each tick, and fails at a tick if its key says so.</summary>
+/// <summary>An application's grain with a daily reminder. It stores the time of each tick, or fails if its key says so.</summary>
 public interface IAlarm : IGrainWithStringKey
 {
     Task SetAsync(TimeSpan dueTime);
