@@ -28,7 +28,7 @@ public sealed class TutorialTests(PackageFeed feed) : IDisposable
         await WhileItRunsAsync(Commands[2], (url, password) =>
             Tool.RunAsync("node", Checkout.PathOf("clients/console/tests/template.js"), url, password));
 
-        Assert.Matches("Failed: +0, Passed: +15,", await _app.RunAsync("dotnet test Shop"));
+        Assert.Matches("Failed: +0, Passed: +16,", await _app.RunAsync("dotnet test Shop"));
         var runtime = JsonNode.Parse(await File.ReadAllTextAsync(_app["Shop/Shop.Silo/bin/Debug/net10.0/Shop.Silo.runtimeconfig.json"]))!;
         Assert.False((bool)runtime["runtimeOptions"]!["configProperties"]!["System.GC.Server"]!);
     }
