@@ -4,8 +4,10 @@ using Microsoft.Extensions.Logging;
 namespace Synod.Gateway;
 
 /// <summary>Reloads the keys periodically, since other processes create and revoke keys.</summary>
-internal sealed class AccessRefresh(AccessControl access, TimeProvider time, ILogger<AccessRefresh> log) : BackgroundService
+/// <remarks>Keys age by the system's clock. If the reloads followed a test's stopped clock, all keys could lapse after a minute.</remarks>
+internal sealed class AccessRefresh(AccessControl access, ILogger<AccessRefresh> log) : BackgroundService
 {
     /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => access.KeepRefreshingAsync(time, log, stoppingToken);
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        access.KeepRefreshingAsync(TimeProvider.System, log, stoppingToken);
 }
