@@ -10,6 +10,7 @@ public sealed class ApplicationArgumentsTests
     [InlineData("--alone Region=north /Mode fast /Empty=", "--alone", "--Region=north --Mode=fast --Empty=")]
     [InlineData("--store Host=db;Port=1 --key=a=b AllowedHosts=a;b", "--store Host=db;Port=1 --key=a=b", "--AllowedHosts=a;b")]
     [InlineData("Store=x Data:Path=y --Key:Vault z", "", "--Store=x --Data:Path=y --Key:Vault=z")]
+    [InlineData("--store Host=db; --Region north", "--store Host=db;", "--Region=north")]
     [InlineData("urls=http://localhost:1", "--urls http://localhost:1", "")]
     [InlineData("--Urls http://localhost:1", "--urls http://localhost:1", "")]
     public void Settings_are_told_from_options(string line, string ofSilo, string settings)
@@ -36,6 +37,8 @@ public sealed class ApplicationArgumentsTests
     [InlineData("--alnoe --alone", "Unknown option --alnoe. Did you mean --alone?")]
     [InlineData("first-key=sesame", "Unknown option first-key. Did you mean --first-key?")]
     [InlineData("--store:postgres://shop:sesame@db", "Unknown option --store:NAME. Did you mean --store?")]
+    [InlineData("--store Host=db; Database=books; Password=sesame", "The value of --store ends with a semicolon")]
+    [InlineData("--store=Password=sesame; SslMode=Require", "The value of --store ends with a semicolon")]
     [InlineData("--verbose --alone", "Unknown option --verbose. A setting of the application needs a value")]
     public void A_word_that_may_be_an_option_is_refused_without_its_value(string line, string message)
     {

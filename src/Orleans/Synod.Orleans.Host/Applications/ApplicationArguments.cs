@@ -79,6 +79,14 @@ internal sealed partial class ApplicationArguments
             _ofSilo.Add(value);
         }
 
+        // A shell splits "Host=db; Database=books" if it has no quotes. With its rest taken as settings, it would name another database.
+        if (_ofSilo[^1].EndsWith(';') && _words.TryPeek(out var next) && next is [var first, ..] && char.IsLetter(first))
+        {
+            _problems.Add(
+                $"The value of {option.Name} ends with a semicolon, so the next word may be its rest. "
+                + "Put the whole value in quotes, or remove that semicolon.");
+        }
+
         return true;
     }
 
