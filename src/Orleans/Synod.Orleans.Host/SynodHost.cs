@@ -40,6 +40,6 @@ public static class SynodHost
         }
 
         var program = new SiloProgram.Application(configureBuilder, configureApp);
-        return HostTools.AwaitsHost(args) ? ToolHost.RunAsync(args, program) : SiloCommand.RunAsync(args, program);
+        return HostTools.RunsCaller(args) ? ToolHost.RunAsync(args, program) : SiloCommand.RunAsync(args, program);
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Microsoft.AspNetCore.Hosting.Server;
 using Synod.Orleans;
 using Synod.Storage.Postgres;
 
@@ -12,23 +13,29 @@ namespace Synod.Silo;
 internal static class ToolHost
 {
     /// <summary>Builds the application, and serves until the test stops it.</summary>
-    /// <exception cref="NotSupportedException">The tool lets the program go on, and is no test.</exception>
+    /// <exception cref="NotSupportedException">The program goes on after the build, and no test has taken its host.</exception>
     public static async Task<int> RunAsync(string[] arguments, SiloProgram.Application program)
     {
         var application = await ComposeAsync(arguments, program);
+        var ownServer = ServerOf(application.Builder);
         var app = application.Builder.Build();
-        if (!HostTools.IsTest)
+
+        // A factory replaces the web server during the build. Without that proof, a deployment might accept payments into memory.
+        if (!HostTools.IsTest || ServerOf(application.Builder) == ownServer)
         {
-            // If this is a deployment after all, it would accept payments into memory.
             throw new NotSupportedException(
                 "A tool seems to run this application, so SynodHost has opened no store. It starts without one only in a "
-                + "WebApplicationFactory. If this is a deployment, set DOTNET_APPLICATIONNAME instead of --applicationName.");
+                + "WebApplicationFactory, and only if the program builds no other host before it. "
+                + "If this is a deployment, set DOTNET_APPLICATIONNAME instead of --applicationName.");
         }
 
         application.MapRoutes(app);
         await ServeApartFromToolAsync(app);
         return 0;
     }
+
+    private static ServiceDescriptor ServerOf(WebApplicationBuilder builder) =>
+        builder.Services.Last(service => service.ServiceType == typeof(IServer));
 
     private static async Task<SiloApplication> ComposeAsync(string[] arguments, SiloProgram.Application program)
     {
@@ -37,7 +44,7 @@ internal static class ToolHost
         var line = new ApplicationArguments(arguments, settings.OfApplication, isFromTool: true);
         var parsed = Parse(line, settings);
 
-        // The program's folder is the tool's. As for any ASP.NET Core application, the tool runs in the content root or names it.
+        // Tools start in the content root or name it, since ASP.NET Core's default is the working directory.
         program = program with { Settings = [$"--{HostDefaults.ContentRootKey}={Environment.CurrentDirectory}", .. line.Settings] };
         var options = settings.ReadForMemory(parsed) with { Program = program };
         var host = new GatewayHost(options, options.Urls, Console.Error);

@@ -39,6 +39,8 @@ public sealed class ToolHostTests : IDisposable
         };
     }
 
+    private IEnumerable<string> Arguments => _options.Select(one => $"--{one.Key}={one.Value}");
+
     public void Dispose()
     {
         _taken.Dispose();
@@ -105,12 +107,24 @@ public sealed class ToolHostTests : IDisposable
         var build = (Func<string[], IServiceProvider>)resolver.GetMethod("ResolveServiceProviderFactory")!
             .Invoke(obj: null, [typeof(TestApplication).Assembly, null])!;
 
-        var services = build([.. _options.Select(one => $"--{one.Key}={one.Value}"), "--ConnectionStrings:app", "Data Source=a"]);
+        var services = build([.. Arguments, "--ConnectionStrings:app", "Data Source=a"]);
 
         await using var owned = (IAsyncDisposable)services;
         Assert.Equal("Data Source=a", services.GetRequiredService<EarlySetting>().Value);
         Assert.NotNull(services.GetService<ISynodClient>());
         Assert.False(services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested);
+        AssertNothingTouched();
+    }
+
+    // As when Main has built another host first, and the factory has taken that one.
+    [Fact]
+    public async Task A_host_that_the_factory_does_not_take_opens_no_store_and_does_not_start()
+    {
+        var name = $"--applicationName={typeof(Factory).Assembly.GetName().Name}";
+
+        var refusal = await Assert.ThrowsAsync<NotSupportedException>(() => TestApplication.Main([.. Arguments, name]));
+
+        Assert.Contains("builds no other host before it", refusal.Message, StringComparison.Ordinal);
         AssertNothingTouched();
     }
 
