@@ -34,6 +34,7 @@ public class StructureTests
         ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Storage"],
         ["Synod.Testing"] = ["Synod.Gateway", "Synod.Hosting"],
         ["Synod.AppHosting"] = [],
+        ["Synod.Extensions.AI"] = ["Synod.Client"],
         ["Synod.Server"] = ["Synod.Import", "Synod.Server.Shared", "Synod.Storage.AzureTables", "Synod.Storage.Postgres"],
         ["Synod.Silo"] = ["Synod.Import", "Synod.Orleans.Host"],
         ["Synod.Cli"] = ["Synod.Server", "Synod.Silo"],

@@ -19,7 +19,8 @@ public static class Metrics
     private const int MinLibrarySeries = 256;
     private const int BytesPerLibrarySeries = 512 << 10;
 
-    private static readonly string[] Meters = [GatewayTelemetry.Name, ShardTracing.Name, "Microsoft.Orleans", "System.Runtime"];
+    private static readonly string[] Meters =
+        [GatewayTelemetry.Name, ShardTracing.Name, "Synod.Extensions.AI", "Microsoft.Orleans", "System.Runtime"];
 
     /// <summary>Collects the process's metrics.</summary>
     /// <param name="services">The host's services.</param>
