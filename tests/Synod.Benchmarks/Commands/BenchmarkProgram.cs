@@ -16,7 +16,7 @@ internal static class BenchmarkProgram
         {
             LoadCommand.Build(), MatrixCommand.Build(), CompareCommand.Build(), ClusterCommand.Build(), MicroCommand.Build(),
             ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(), VersusCommand.Build(),
-            CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(),
+            ChatBench.BuildCommand(), CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(),
             TenantsCommand.Build(), LapsesCommand.Build(), DeploymentsCommand.Build(), MidnightCommand.Build(), NeighboursCommand.Build(),
             OverloadCommand.Build(), TablesCommand.Build(), CatchUpBench.BuildCommand(), FeaturesCommand.Build(),
         };
