@@ -30,7 +30,7 @@ internal sealed class Calls(SynodClient client, LedgerName ledger)
             "transactions.post" when second?["id"] is not null => Flat(await client.CaptureAsync(ledger, Commands.Capture(first, second))),
             "transactions.post" => Flat(await client.PostAsync(ledger, first.As<TransactionId>(), second.Get<Amount[]?>("amounts"))),
             "transactions.void" => Flat(await client.VoidAsync(ledger, first.As<TransactionId>())),
-            "transactions.settle" => Flat(await client.SettleAsync(ledger, new(first.As<TransactionId>(), second.Get<Amount?>("price")))),
+            "transactions.settle" => Flat(await client.SettleAsync(ledger, Commands.Settle(first, second))),
             "transactions.correct" =>
                 await client.CorrectAsync(ledger, new(first.As<TransactionId>(), second.Get<Transfer[]>("transfers")!)),
             "transactions.reverse" => Flat(await client.ReverseAsync(ledger, Commands.Reverse(first, second))),

@@ -41,6 +41,13 @@ internal static class Commands
     public static CapturePending Capture(JsonNode? reservation, JsonNode? json) =>
         new(json.Get<TransactionId>("id"), reservation.As<TransactionId>(), json.Get<Amount[]?>("amounts"));
 
+    public static SettlePending Settle(JsonNode? reservation, JsonNode? json) =>
+        new(reservation.As<TransactionId>(), json.Get<Amount?>("price"))
+        {
+            Reference = json.Get<Reference>("reference"),
+            Metadata = MetadataOf(json),
+        };
+
     public static ReverseTransaction Reverse(JsonNode? original, JsonNode? json) =>
         new(json.Get<TransactionId>("id"), original.As<TransactionId>())
         {

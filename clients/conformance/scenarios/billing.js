@@ -17,4 +17,12 @@ export default [{
     const refund = await session.gives(['transactions.get', correction.id]);
     assert.deepEqual([refund.id, refund.reverses, refund.transfers[0].amount], ['synod:correction:1:job', settled.id, '5']);
   },
+}, {
+  name: 'a settlement has a reference and metadata of its own',
+  async run(session) {
+    await session.gives(['transactions.reserve', { id: 'job', transfers: pay(80), timeout: 3600 }]);
+
+    const settled = await session.gives(['transactions.settle', 'job', { price: '70', reference: 'INV-7', metadata: { pages: '7' } }]);
+    assert.deepEqual([settled.id, settled.reference, settled.metadata], ['synod:settlement:job', 'INV-7', { pages: '7' }]);
+  },
 }];

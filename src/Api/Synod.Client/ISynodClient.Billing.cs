@@ -7,12 +7,15 @@ public partial interface ISynodClient
     /// Ends a pending transaction at its real price. A lower price is posted, zero voids, and a higher one is charged whole or not at
     /// all. After the timeout, the price is still charged, once. It is safe to retry.
     /// </summary>
-    /// <returns>The transaction that has ended the order: the pending one, or the settlement that has charged more, or later.</returns>
+    /// <returns>
+    /// The transaction that has ended the order: the pending one, or a new one that has charged more, later, or with a reference or
+    /// metadata of its own.
+    /// </returns>
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.InsufficientFunds"/>, <see cref="ProblemCodes.DebitLimitExceeded"/> or
     /// <see cref="ProblemCodes.AccountFrozen"/>: the payer cannot pay that much. Nothing has changed. See
     /// <see cref="SettlePending.WorkIsDone"/>.</para>
-    /// <para><see cref="ProblemCodes.TransactionConflict"/>: it was settled at another price.</para>
+    /// <para><see cref="ProblemCodes.TransactionConflict"/>: it was settled at another price, or with another reference.</para>
     /// <para><see cref="ProblemCodes.AlreadyVoided"/>: it was voided, so it is never charged.</para>
     /// <para><see cref="ProblemCodes.AlreadyExpired"/>: it has expired, and nothing is left to charge at this price.</para>
     /// <para><see cref="ProblemCodes.AmountExceedsPending"/>: its captures have charged more than the price.</para>

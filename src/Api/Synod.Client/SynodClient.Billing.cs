@@ -13,7 +13,7 @@ public sealed partial class SynodClient
             return _direct.SettleAsync(ledger, settlement, cancellationToken);
         }
 
-        var body = new SettleRequest(settlement.Price, settlement.Amounts, settlement.WorkIsDone, settlement.EffectiveAt);
+        var body = SettleRequest.From(settlement);
         return WriteAsync(
             ApiRequest.Post(ApiPath.Transaction(ledger, settlement.Id) + "/settle", body, WireJson.Default.SettleRequest),
             SynodJson.Default.TransactionDetails,

@@ -16,9 +16,11 @@ internal static class BillingCommands
             Description = "Charge more than is reserved regardless of funds, debit limits and freezes.",
         };
         var effective = TypedDate.EffectiveOption();
+        var reference = TransactionCommands.ReferenceOption();
+        var metadata = MetadataOption.Create();
         var command = new Command("settle", "End a pending transaction at its real price, which may be higher, and also after its timeout.")
         {
-            id, options.Ledger, price, amounts, workIsDone, effective, options.MinorUnits,
+            id, options.Ledger, price, amounts, workIsDone, effective, reference, metadata, options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
@@ -36,6 +38,8 @@ internal static class BillingCommands
             {
                 Amounts = await TransactionCommands.PartAsync(session, assets, reservation, amounts),
                 WorkIsDone = session.Get(workIsDone),
+                Reference = session.Get(reference),
+                Metadata = session.MetadataOf(metadata),
                 EffectiveAt = await TypedDate.InAsync(session, session.Get(effective)),
             };
             var written = await session.Client.SettleAsync(session.Ledger, settlement, session.Cancel);

@@ -227,8 +227,7 @@ internal static class TransactionCommands
     {
         var reverses = Parsed.Argument("REVERSED", "The id of the posted transaction to reverse.", TransactionId.Parse);
         var id = Parsed.Required("--id", "ID", "The id of the new, reversing transaction.", TransactionId.Parse);
-        var reference = Parsed.Option(
-            "--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
+        var reference = ReferenceOption();
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
         var amounts = PartOption(
@@ -276,6 +275,10 @@ internal static class TransactionCommands
             }
         });
     }
+
+    /// <summary><c>--reference TEXT</c></summary>
+    public static Option<Reference> ReferenceOption() =>
+        Parsed.Option("--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
 
     /// <summary><c>--past-overdraft</c></summary>
     public static Option<bool> PastOverdraftOption() => new("--past-overdraft")

@@ -15,8 +15,7 @@ internal static class TransferCommand
             "--id", "ID",
             "The transaction id, which is its idempotency key: a retry with the same id takes effect only once.", TransactionId.Parse);
         var pending = PendingOption();
-        var reference = Parsed.Option(
-            "--reference", "TEXT", "Your own reference. It is stored permanently in plain text.", Reference.Parse);
+        var reference = TransactionCommands.ReferenceOption();
         var effective = TypedDate.EffectiveOption();
         var metadata = MetadataOption.Create();
         var pastOverdraft = TransactionCommands.PastOverdraftOption();

@@ -280,6 +280,19 @@ public sealed partial class CommandTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_settlement_has_its_own_reference_and_metadata()
+    {
+        await _server.RunAsync("transfer --debit customers:42 --credit cash --amount 10.00 --id p-1 --pending never --reference ORD-9");
+
+        var settled = await _server.RunAsync("transaction settle p-1 --price 4.00 --reference INV-7 --metadata pages=8 --json");
+
+        Assert.True(settled.Code == ExitCode.Ok, settled.Error);
+        Assert.Equal("INV-7", settled.Json.GetProperty("reference").GetString());
+        Assert.Equal("8", settled.Json.GetProperty("metadata").GetProperty("pages").GetString());
+        Assert.Equal("2100", await BalanceAsync("customers:42"));
+    }
+
+    [Fact]
     public async Task A_previewed_refund_names_the_credit_that_lapses()
     {
         var file = _directory.Write("refund.json", """{"items": [{"reverse": {"transaction": "job", "id": "back"}}]}""");

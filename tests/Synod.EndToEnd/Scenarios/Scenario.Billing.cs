@@ -38,6 +38,20 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task A_settlement_with_a_reference_is_a_transaction_of_its_own() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Request = """{"price": "80", "reference": "INV-7", "metadata": {"pages": "8"}}""";
+        await AuthorizeAsync(bank);
+        await bank.PostAsync(Settle, """{"price": "80", "reference": "two\nlines"}""").IsMalformed("$.reference");
+
+        await bank.PostAsync(Settle, Request).Is(201, "id=synod:settlement:my:order", "reference=INV-7", "metadata.pages=8");
+        await bank.PostAsync(Settle, Request).Is(200, "id=synod:settlement:my:order");
+        await bank.PostAsync(Settle, """{"price": "80"}""").Is(200, "reference=INV-7");
+        await bank.PostAsync(Settle, """{"price": "80", "reference": "INV-8"}""").Refuses("409 transaction-conflict");
+        await bank.GetAsync(Ada).Is(200, "balance=920", "available=920");
+    });
+
+    [ContractFact]
     public Task A_correction_moves_only_the_difference() => RunAsync(Feature.Rules, async bank =>
     {
         await AuthorizeAsync(bank);

@@ -228,7 +228,14 @@ public class SurrogateTests
     [Fact]
     public void A_settlement_and_a_correction_come_out_as_they_went_in()
     {
-        var settlement = new SettlePending(Id, new Amount(1)) { Amounts = [new Amount(2)], WorkIsDone = true, EffectiveAt = Noon };
+        var settlement = new SettlePending(Id, new Amount(1))
+        {
+            Amounts = [new Amount(2)],
+            WorkIsDone = true,
+            EffectiveAt = Noon,
+            Reference = Reference.Parse("7 pages"),
+            Metadata = Pairs,
+        };
         var correction = new CorrectTransaction(Id, [Transfer])
         {
             Revision = 4,

@@ -137,7 +137,13 @@ internal sealed record ReverseRequest(
         reversal.PastLimits);
 }
 
-internal sealed record SettleRequest(Amount? Price, IReadOnlyList<Amount>? Amounts, bool WorkIsDone, Timestamp? EffectiveAt);
+internal sealed record SettleRequest(
+    Amount? Price, IReadOnlyList<Amount>? Amounts, bool WorkIsDone, Timestamp? EffectiveAt, string? Reference, Metadata? Metadata)
+{
+    public static SettleRequest From(SettlePending settlement) => new(
+        settlement.Price, settlement.Amounts, settlement.WorkIsDone, settlement.EffectiveAt,
+        TransactionRequest.ReferenceOrNull(settlement.Reference), AccountRequest.NoneAsNull(settlement.Metadata));
+}
 
 internal sealed record CorrectRequest(
     IReadOnlyList<Transfer> Transfers, int? Revision, Metadata? Metadata, Timestamp? EffectiveAt, bool PastOverdraft, bool PastFreeze,

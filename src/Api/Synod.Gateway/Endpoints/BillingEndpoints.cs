@@ -28,7 +28,7 @@ internal static class BillingEndpoints
                 Tag = TransactionEndpoints.Tag,
                 Summary = "Ends a pending transaction at its real price, which may be higher, and also after its timeout",
                 Description = "The response is the transaction that has ended the order: the pending one, or the settlement that "
-                    + "has charged more, or after the timeout.",
+                    + "has charged more, after the timeout, or with a reference or metadata of its own.",
                 Body = ("SettleRequest", () => BillingInput.Settle),
                 Problems =
                 [

@@ -28,7 +28,11 @@ internal static class BillingInput
             "Instead of a price: the whole amount of each transfer, with earlier captures.")
         .Optional("workIsDone", FieldTypes.Flag, (settlement, flag) => settlement with { WorkIsDone = flag },
             "True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft.")
-        .Optional("effectiveAt", FieldTypes.Date, (settlement, date) => settlement with { EffectiveAt = date }, EffectiveDates.Request);
+        .Optional("effectiveAt", FieldTypes.Date, (settlement, date) => settlement with { EffectiveAt = date }, EffectiveDates.Request)
+        .Optional("reference", ObjectInput.OwnReference, (settlement, reference) => settlement with { Reference = reference },
+            "The reference of the charge, which is then always a new transaction. It cannot be erased. Default: the reservation's.")
+        .Optional("metadata", FieldTypes.Metadata, (settlement, pairs) => settlement with { Metadata = pairs },
+            "The metadata of the charge, which is then always a new transaction.");
 
     public static readonly FieldTable<CorrectionBody> Correct =
         new FieldTable<CorrectionBody>("What an order should have charged.") { NeverNull = ["preview"] }

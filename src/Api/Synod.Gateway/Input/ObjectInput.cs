@@ -18,7 +18,7 @@ internal static class ObjectInput
     private static readonly FieldType<TransactionId> Id =
         FieldTypes.Parsed<TransactionId>(TransactionId.TryParse, FieldRules.TransactionId, Patterns.Id);
 
-    private static readonly FieldType<Reference> OwnReference =
+    public static readonly FieldType<Reference> OwnReference =
         FieldTypes.Parsed<Reference>(Reference.TryParse, FieldRules.Reference) with { Range = (null, Reference.MaxBytes) };
 
     public static readonly FieldType<Amount?> OneAmount =

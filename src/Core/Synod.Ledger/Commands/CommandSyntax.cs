@@ -269,7 +269,7 @@ public static class CommandSyntax
     }
 
     // Callers that compile without nullable references get no warning.
-    private static string? ProblemOf(Metadata? metadata) => metadata is null ? "Pass Metadata.None instead of null." : null;
+    internal static string? ProblemOf(Metadata? metadata) => metadata is null ? "Pass Metadata.None instead of null." : null;
 
     private static string? ProblemOfDate(Timestamp? date) => date is { } time && (time.Microseconds < 0 || time > Timestamp.Max)
         ? "A date must be between 1970 and 2255."

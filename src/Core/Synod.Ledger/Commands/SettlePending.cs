@@ -17,6 +17,15 @@ public sealed record SettlePending(TransactionId Id, Amount? Price)
     /// <summary>The effective date of the charge, not in the future; null for now. A retry does not compare it.</summary>
     public Timestamp? EffectiveAt { get; init; }
 
+    /// <summary>
+    /// The reference of the charge; empty for that of the pending transaction. With one, even a lower price is charged by a new
+    /// transaction, which replaces the pending one.
+    /// </summary>
+    public Reference Reference { get; init; }
+
+    /// <summary>The metadata of the charge, which is then a new transaction too. A retry does not compare it.</summary>
+    public Metadata Metadata { get; init; } = Metadata.None;
+
     /// <summary>An error message if the request is malformed; otherwise null.</summary>
     public string? Problem()
     {
@@ -30,6 +39,6 @@ public sealed record SettlePending(TransactionId Id, Amount? Price)
             return $"Give 1 to {Transfer.MaxPerTransaction} amounts, not {Amounts.Count}.";
         }
 
-        return CommandSyntax.Problem(new PostPending(Id, null) { EffectiveAt = EffectiveAt });
+        return CommandSyntax.Problem(new PostPending(Id, null) { EffectiveAt = EffectiveAt }) ?? CommandSyntax.ProblemOf(Metadata);
     }
 }

@@ -3,7 +3,8 @@ using Riok.Mapperly.Abstractions;
 namespace Synod.Grains.Surrogates;
 
 [GenerateSerializer, Immutable, Alias("synod.SettlePending")]
-internal record struct SettlePendingSurrogate(TransactionId Id, Amount? Price, Amount[]? Amounts, bool WorkIsDone, Timestamp? EffectiveAt);
+internal record struct SettlePendingSurrogate(
+    TransactionId Id, Amount? Price, Amount[]? Amounts, bool WorkIsDone, Timestamp? EffectiveAt, Reference Reference, Metadata Metadata);
 
 [GenerateSerializer, Immutable, Alias("synod.CorrectTransaction")]
 internal record struct CorrectTransactionSurrogate(

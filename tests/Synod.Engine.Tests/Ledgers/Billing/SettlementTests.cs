@@ -9,6 +9,7 @@ public class SettlementTests
 {
     private static readonly AccountId Usage = On(0, 2);
     private static readonly AccountId Team = On(0, 3);
+    private static readonly Reference Pages = Reference.Parse("7 pages");
 
     public static TheoryData<int, ulong, bool> Prices
     {
@@ -56,6 +57,65 @@ public class SettlementTests
 
         Assert.Equal(refusal, await bank.SettleAsync(second));
         Assert.Equal($"{100 - first}/0", await bank.StateAsync(Wallet));
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(25, false)]
+    [InlineData(3, true)]
+    public async Task The_charge_has_the_reference_of_the_request_and_a_retry_may_not_give_another(ulong price, bool isLate)
+    {
+        await using var bank = await StartJobAsync();
+        await bank.Time.AdvanceAsync(TimeSpan.FromSeconds(isLate ? 61 : 1));
+        var settlement = new SettlePending(Job, new Amount(price)) { Reference = Pages };
+
+        Assert.Equal(("new", "repeat"), (await bank.SettleAsync(settlement), await bank.SettleAsync(settlement)));
+        Assert.Equal("repeat", await bank.SettleAsync(price));
+        Assert.Equal("TransactionConflict", await bank.SettleAsync(settlement with { Reference = Reference.Parse("8 pages") }));
+        Assert.Equal(Pages, (await ChargeOfAsync(bank, "job")).Reference);
+        Assert.Equal($"{100 - price}/0", await bank.StateAsync(Wallet));
+    }
+
+    [Fact]
+    public async Task A_price_of_zero_voids_also_with_a_reference()
+    {
+        await using var bank = await StartJobAsync();
+        var settlement = new SettlePending(Job, Amount.Zero) { Reference = Pages };
+
+        Assert.Equal(("new", "repeat"), (await bank.SettleAsync(settlement), await bank.SettleAsync(settlement)));
+        Assert.Equal("100/0", await bank.StateAsync(Wallet));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    public async Task A_lower_price_with_a_reference_passes_a_full_cap_and_is_marked_only_across_shards(int capsShard, bool isMarked)
+    {
+        await using var bank = await StartFundedAsync();
+        var cap = On(capsShard, 3);
+        await bank.DoAsync(
+            new ChangeAccount(cap, null) { Overdraft = Overdraft.Unlimited, DebitLimits = [new(LimitPeriod.Day, new Amount(10))] });
+        await bank.DoAsync(Pay("job", Open, (Wallet, cap, 10), (cap, Usage, 10)));
+        await bank.DoAsync(new ChangeAccount(Wallet, null) { Status = AccountStatus.Frozen });
+
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(Job, new Amount(7)) { Reference = Pages, WorkIsDone = true }));
+        Assert.Equal(isMarked, (await ChargeOfAsync(bank, "job")).Additions?.IsPastOverdraft ?? false);
+        Assert.Equal("93/0", await bank.StateAsync(Wallet));
+    }
+
+    [Fact]
+    public async Task A_replacement_after_the_read_is_settled_in_place_of_the_first_reservation()
+    {
+        await using var bank = await StartJobAsync();
+        bank.Shards[0].Before = async _ =>
+        {
+            bank.Shards[0].Before = _ => Task.CompletedTask;
+            await bank.DoAsync(Pay("longer", Open, (Wallet, Usage, 10)) with { Replaces = Job });
+        };
+
+        Assert.Equal("new", await bank.SettleAsync(new SettlePending(Job, new Amount(7)) { Reference = Pages }));
+        Assert.Equal(Pages, (await ChargeOfAsync(bank, "longer")).Reference);
+        Assert.Equal("93/0", await bank.StateAsync(Wallet));
     }
 
     [Fact]
@@ -257,6 +317,12 @@ public class SettlementTests
         }
 
         Assert.Equal(["TransactionNotFound", "NotPending", "NotReplaceable"], results);
+    }
+
+    private static async Task<TransactionEntry> ChargeOfAsync(ShardedBank bank, string reservation)
+    {
+        var id = StepIds.ForSettlement(TransactionId.Parse(reservation));
+        return (await bank.Ledger.RunAsync(new FindTransaction(id, ReadConsistency.Strong), default))!.Creation;
     }
 
     private static async Task<ShardedBank> StartJobAsync()

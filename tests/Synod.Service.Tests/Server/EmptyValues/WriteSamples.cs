@@ -59,6 +59,7 @@ internal static class WriteSamples
         new("SubmitBatch", "{'items': [{'void': {'transaction': 'order'}}], 'atomic': true}"),
         new("SubmitBatch", $"{{'items': [{{'submit': {{'id': 't', {Pay}}}}}], 'preview': true}}"),
         new("SettleTransaction", "{'price': '700', 'workIsDone': true, 'effectiveAt': '2025'}", "order"),
+        new("SettleTransaction", "{'price': '700', 'reference': 'R', 'metadata': {'k': 'v'}}", "order"),
         new("SettleTransaction", "{'amounts': ['50']}", "order"),
         new("CorrectTransaction", $"{{{TopUp}, 'revision': 0, 'effectiveAt': '2025', {Flags}}}", "top-up"),
         new("CorrectTransaction", $"{{{TopUp}, 'preview': true}}", "top-up"),

@@ -46,6 +46,11 @@ internal static class OrderRefusals
     public static Refusal OtherPrice(TransactionId id) =>
         Of(RefusalCode.TransactionConflict, $"The pending transaction '{id}' was settled at another price. To change that, correct it.");
 
+    public static Refusal OtherReference(TransactionId id) => Of(
+        RefusalCode.TransactionConflict,
+        $"The pending transaction '{id}' was settled at this price, but with another reference, which cannot be changed. "
+        + "To get its charge, repeat the request without a reference.");
+
     public static Refusal BelowCaptures(TransactionId id) => Of(
         RefusalCode.AmountExceedsPending,
         $"The price does not include all that was captured for '{id}'. Void the rest if it is still pending, and refund the excess.");

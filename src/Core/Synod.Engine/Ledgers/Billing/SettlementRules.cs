@@ -27,6 +27,10 @@ internal sealed class SettlementRules
 
     private bool IsZero => _asked.Price?.IsZero ?? _asked.Amounts!.All(amount => amount.IsZero);
 
+    private bool HasReference => _asked.Reference != default;
+
+    private bool HasOtherReference => HasReference && _asked.Reference != _order.Newest.Creation.Reference;
+
     public static OrderPlan Plan(SettlePending asked, OrderHistory order)
     {
         if (order.Reservation is not { } reservation)
@@ -65,6 +69,8 @@ internal sealed class SettlementRules
         var due = IsZero && status != TransactionStatus.Posted ? Due.Nothing : FindDue();
         return status switch
         {
+            TransactionStatus.Posted when due is { IsNothing: true } && HasOtherReference =>
+                OrderPlan.Refused(OrderRefusals.OtherReference(Id)),
             TransactionStatus.Voided or TransactionStatus.Posted when due is { IsNothing: true } => OrderPlan.Nothing,
             TransactionStatus.Voided => OrderPlan.Refused(OrderRefusals.Voided(Id)),
             TransactionStatus.Posted => OrderPlan.Refused(OrderRefusals.OtherPrice(Id)),
@@ -91,9 +97,17 @@ internal sealed class SettlementRules
         var isCovered = due.Total is { } total
             ? total.Value <= SumOf(remaining)
             : due.Amounts!.Zip(remaining).All(pair => pair.First <= pair.Second.Amount);
-        return isCovered
-            ? new PostPending(Id, due.Amounts) { Total = due.Total, EffectiveAt = _asked.EffectiveAt, IfRemaining = condition }
-            : Charge(due) with { Replaces = Id, IfRemaining = condition };
+
+        // The entry of a post has no reference and no metadata.
+        if (isCovered && !HasReference && _asked.Metadata.IsEmpty)
+        {
+            return new PostPending(Id, due.Amounts) { Total = due.Total, EffectiveAt = _asked.EffectiveAt, IfRemaining = condition };
+        }
+
+        // Within one shard, a successor that moves no more than remained passes funds, limits and freezes without being marked for it.
+        var successor = Charge(due) with { Replaces = Id, IfRemaining = condition };
+        var needsNoFlags = isCovered && due.Total is null && _reservation.Creation.Agreement is null;
+        return needsNoFlags ? successor with { PastOverdraft = false, PastFreeze = false } : successor;
     }
 
     private SubmitTransaction Charge(Due due)
@@ -105,7 +119,8 @@ internal sealed class SettlementRules
         {
             Total = due.Total,
             Bounds = _asked.WorkIsDone ? null : BoundsOf(transfers),
-            Reference = _reservation.Creation.Reference,
+            Reference = HasReference ? _asked.Reference : _reservation.Creation.Reference,
+            Metadata = _asked.Metadata,
             EffectiveAt = _asked.EffectiveAt,
             PastOverdraft = _asked.WorkIsDone,
             PastFreeze = _asked.WorkIsDone,
