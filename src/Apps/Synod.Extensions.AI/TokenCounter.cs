@@ -15,7 +15,7 @@ internal enum CallEnd
     Abandoned,
 }
 
-/// <summary>Adds up the usage that a provider reports for one call, and estimates the part that it does not report.</summary>
+/// <summary>Collects the usage that a provider reports for one call, and estimates the part that it does not report.</summary>
 /// <param name="estimatedInput">The estimate of the call's input tokens.</param>
 internal sealed class TokenCounter(long estimatedInput)
 {
@@ -67,14 +67,17 @@ internal sealed class TokenCounter(long estimatedInput)
         return new BilledTokens(input, Math.Min(_cachedInput, input), _output + unreported, IsEstimate: _input == 0 || unreported > 0);
     }
 
-    // Several reports add up, as in ToChatResponse. So the bill agrees with the usage that the caller sees.
+    // Some providers, such as Gemini, send the running totals with each update, and their sum would bill the input many times. So a report
+    // that counts the input is a total. Only one without input adds to the output.
     private void AddReport(UsageDetails usage)
     {
-        _input += Math.Max(usage.InputTokenCount ?? 0, 0);
-        _cachedInput += Math.Max(usage.CachedInputTokenCount ?? 0, 0);
-        if (usage.OutputTokenCount > 0)
+        var input = usage.InputTokenCount ?? 0;
+        var output = usage.OutputTokenCount ?? 0;
+        _input = Math.Max(_input, input);
+        _cachedInput = Math.Max(_cachedInput, usage.CachedInputTokenCount ?? 0);
+        if (output > 0)
         {
-            _output += usage.OutputTokenCount.GetValueOrDefault();
+            _output = input > 0 ? Math.Max(_output, output) : _output + output;
             _unreportedBytes = 0;
         }
     }
