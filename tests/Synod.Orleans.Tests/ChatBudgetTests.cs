@@ -65,14 +65,13 @@ public class ChatBudgetTests
 
         // The failover may have delayed some charges beyond the end of their calls.
         var ledger = survivor.GetRequiredService<ISynodClient>();
-        await Eventually.TrueAsync(
-            async () => !_answered.Values.Except((await ledger.ListTransactionsAsync(Acme).ToListAsync()).Select(one => one.Id)).Any());
+        await Eventually.TrueAsync(async () => !_answered.Keys.Except((await ListChargesAsync(ledger)).Select(ChatOf)).Any());
         Assert.NotEqual(Amount.Zero, (await ledger.ReadAccountAsync(Acme, Credits)).DebitsPending);
         clock.Advance(Budget.ReservationTimeout);
         Assert.Equal(Amount.Zero, (await ledger.ReadAccountAsync(Acme, Credits)).DebitsPending);
 
-        var all = await ledger.ListTransactionsAsync(Acme, new TransactionQuery { Account = Sales }).ToListAsync();
-        var charges = all.Where(one => one.Status == TransactionStatus.Posted).ToList();
+        var all = await ledger.ListTransactionsAsync(Acme).ToListAsync();
+        var charges = await ListChargesAsync(ledger);
         AssertBilledOnce(charges);
         AssertWithinCap(all, Team, TeamCap);
         Assert.All(Enumerable.Range(0, 20), user => AssertWithinCap(all, UserOf(user), UserCap));
@@ -114,6 +113,12 @@ public class ChatBudgetTests
 
     private static long AmountOf(TransactionDetails transaction) => (long)transaction.Transfers[0].Amount.Value;
 
+    private static int ChatOf(TransactionDetails charge) =>
+        int.Parse(charge.Metadata!.GetValueOrDefault("chat")!, CultureInfo.InvariantCulture);
+
+    private static async Task<List<TransactionDetails>> ListChargesAsync(ISynodClient ledger) =>
+        await ledger.ListTransactionsAsync(Acme, new TransactionQuery { Account = Sales, Status = TransactionStatus.Posted }).ToListAsync();
+
     private static async Task OpenAsync(ISynodClient ledger)
     {
         ChartRule[] chart =
@@ -140,11 +145,12 @@ public class ChatBudgetTests
     {
         var own = all.Where(one => one.Transfers.Any(transfer => transfer.Debit == account)).ToLookup(one => one.ExpiresAt is null);
         var charges = own[true];
-        var estimates = own[false].Where(one => one.Id.Value.EndsWith(":estimate:1", StringComparison.Ordinal))
-            .ToDictionary(one => one.Id.Value);
-        var lastAdmitted = estimates.Values.Max(one => one.Index);
+        var estimates = own[false].ToDictionary(one => one.Id);
+
+        // A renewal has the flag, and is not checked against the cap.
+        var lastAdmitted = estimates.Values.Where(one => !one.PastOverdraft).Max(one => one.Index);
         var overruns = charges.Where(one => one.Index > lastAdmitted)
-            .Sum(one => Math.Max(0, AmountOf(one) - AmountOf(estimates[$"{one.Id}:estimate:1"])));
+            .Sum(one => Math.Max(0, AmountOf(one) - AmountOf(estimates[StepIds.SettledBy(one.Id)!.Value])));
 
         Assert.InRange(charges.Sum(AmountOf), 1, cap + overruns);
     }
@@ -167,8 +173,10 @@ public class ChatBudgetTests
 
     private void AssertBilledOnce(List<TransactionDetails> charges)
     {
-        var byChat = charges.ToLookup(one => int.Parse(one.Metadata!.GetValueOrDefault("chat")!, CultureInfo.InvariantCulture));
-        Assert.All(_answered, answer => Assert.Equal(answer.Value, Assert.Single(byChat[answer.Key]).Id));
+        var byChat = charges.ToLookup(ChatOf);
+        Assert.All(
+            _answered,
+            answer => Assert.Contains(answer.Value.Value, Assert.Single(byChat[answer.Key]).Id.Value, StringComparison.Ordinal));
         Assert.All(_refused.Keys, chat => Assert.Empty(byChat[chat]));
 
         // A chat can also be billed although its response was lost with the silo.
@@ -257,13 +265,13 @@ public class ChatBudgetTests
             return process.IsDead ? throw new IOException("The silo is dead.") : id!.Value;
 
             void OnCharge(ChatCharge charge) =>
-                id = TaskScheduler.Current == scheduler ? charge.Id : throw new InvalidOperationException("This is not the grain's turn.");
+                id = TaskScheduler.Current == scheduler ? charge.Reservation : throw new InvalidOperationException("Outside the grain.");
         }
     }
 }
 
 public interface IBudgetedChatGrain : IGrainWithIntegerKey
 {
-    /// <summary>Streams the answer of the chat whose number is the grain's key, and returns the id of its charge.</summary>
+    /// <summary>Streams the answer of the chat whose number is the grain's key, and returns the id of its reservation.</summary>
     Task<TransactionId> AnswerAsync();
 }

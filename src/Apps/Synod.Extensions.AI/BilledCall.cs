@@ -11,7 +11,9 @@ internal sealed class BilledCall
     private readonly ChatPriceList _priceList;
     private readonly string _model;
     private readonly TokenPrices _prices;
-    private readonly ChatReservation _reservation;
+
+    // Null for a free model.
+    private readonly ChatReservation? _reservation;
 
     /// <summary>Prepares a call, and throws if it could not be billed.</summary>
     public BilledCall(BudgetServices services, IReadOnlyList<ChatMessage> messages, ChatOptions? options, string? defaultModel)
@@ -35,10 +37,11 @@ internal sealed class BilledCall
         }
 
         Options.MaxOutputTokens = maxOutput;
-        var input = Math.Max(services.Budget.EstimateInputTokens(messages, Options), 0);
+        var input = Math.Max(services.Budget.EstimateInputTokens(messages, Options), 1);
         var reserved = new BilledTokens(TokenEstimates.ToReserve(input, Options), CachedInput: 0, maxOutput, IsEstimate: true);
+        var estimate = _prices.PriceOf(reserved, _priceList.Asset);
         Counter = new TokenCounter(input);
-        _reservation = new ChatReservation(services, _bill.Payer, Reference.Parse(_model), _prices.PriceOf(reserved, _priceList.Asset));
+        _reservation = estimate.IsZero ? null : new ChatReservation(services, _bill.Payer, Reference.Parse(_model), estimate);
     }
 
     public IReadOnlyList<ChatMessage> Messages { get; }
@@ -50,13 +53,22 @@ internal sealed class BilledCall
 
     public async Task ReserveAsync(CancellationToken cancellationToken)
     {
-        await _services.RequireSettlementsAsync(_bill.Payer.Ledger, cancellationToken);
-        await _reservation.OpenAsync(_priceList.Asset, cancellationToken);
+        if (_reservation is not null)
+        {
+            await _reservation.OpenAsync(_priceList.Asset, cancellationToken);
+        }
     }
 
     /// <summary>Charges the call. No failure of the ledger reaches the caller, whose response is already made.</summary>
     public async Task EndAsync(CallEnd end)
     {
+        if (_reservation is null)
+        {
+            BudgetMonitor.CountFreeCall();
+            return;
+        }
+
+        _reservation.StopRenewing();
         var tokens = Counter.Count(end);
         var (model, prices) = FindAnsweringModel();
         var price = prices.PriceOf(tokens, _priceList.Asset);
@@ -67,8 +79,8 @@ internal sealed class BilledCall
             return;
         }
 
-        var due = new ChatCharge(_reservation.ChargeId, _priceList.Asset.ToDecimal(price), model, tokens);
-        var charge = await new ChatSettlement(_services, _bill.Payer, _reservation, due, price).RunAsync();
+        var due = new ChatCharge(_reservation.Id, _priceList.Asset.ToDecimal(price), model, tokens);
+        var charge = await new ChatSettlement(_services, _bill.Payer, due, price).RunAsync();
         _bill.OnCharge?.Invoke(charge);
     }
 

@@ -5,9 +5,6 @@ using Synod.Ledger;
 
 namespace Synod.Extensions.AI;
 
-/// <summary>A charge that is not confirmed, with all that an operator needs to settle it by hand.</summary>
-internal sealed record DueCharge(LedgerName Ledger, TransactionId Reservation, ChatCharge Charge);
-
 /// <summary>The log, metrics and health of one budget.</summary>
 /// <param name="hostStopped">Is cancelled when the application's host has stopped.</param>
 internal sealed partial class BudgetMonitor(ILogger logger, TimeProvider clock, CancellationToken hostStopped) : IHealthCheck
@@ -31,32 +28,29 @@ internal sealed partial class BudgetMonitor(ILogger logger, TimeProvider clock, 
     public static void CountCharge(ChatCharge charge) => Count(charge.Tokens.IsEstimate ? "estimated" : "charged");
 
     /// <summary>Reports a charge as delayed, until its recording has ended.</summary>
-    public async Task WatchDelayedAsync(DueCharge due, Task<ChatCharge> recording)
+    public async Task WatchDelayedAsync(LedgerName ledger, ChatCharge charge, Task<ChatCharge> recording)
     {
-        var charge = due.Charge;
-        LogDelayed(logger, charge.Id, charge.Price, due.Ledger, due.Reservation);
+        LogDelayed(logger, charge.Price, charge.Reservation, ledger, charge.ToReference());
         Interlocked.Increment(ref _delayed);
         DelayedCharges.Add(1);
 
         // A callback runs before the host's stop returns, and so before the process can exit.
-        using var atStop = hostStopped.Register(() => LogStopped(logger, charge.Id, charge.Price, due.Ledger, due.Reservation));
+        using var atStop = hostStopped.Register(() => LogStopped(logger, charge.Price, charge.Reservation, ledger, charge.ToReference()));
         var outcome = await recording.ConfigureAwait(false);
         DelayedCharges.Add(-1);
         Interlocked.Decrement(ref _delayed);
-        if (outcome.IsRecorded)
+        if (outcome.Id is not null)
         {
-            LogRecorded(logger, charge.Id, due.Ledger);
+            LogRecorded(logger, charge.Reservation, ledger);
         }
     }
 
-    public void NoteLost(DueCharge due, Exception cause)
+    public void NoteLost(LedgerName ledger, ChatCharge charge, Exception cause)
     {
-        _lastLoss = new Loss(due, clock.GetTimestamp());
+        _lastLoss = new Loss(ledger, charge.Reservation, clock.GetTimestamp());
         Count("lost");
-        LogLost(logger, cause, due.Charge.Id, due.Charge.Price, due.Ledger, due.Reservation);
+        LogLost(logger, cause, charge.Price, charge.Reservation, ledger, charge.ToReference());
     }
-
-    public void NoteRefused(DueCharge due, Exception refusal) => LogRefused(logger, refusal, due.Charge.Id, due.Ledger, due.Reservation);
 
     public void NoteFailedRenewal(LedgerName ledger, TransactionId reservation, Exception cause) =>
         LogNotRenewed(logger, cause, reservation, ledger);
@@ -73,7 +67,7 @@ internal sealed partial class BudgetMonitor(ILogger logger, TimeProvider clock, 
     {
         if (_lastLoss is { } loss && clock.GetElapsedTime(loss.Timestamp) < DegradedAfterLoss)
         {
-            return $"The charge '{loss.Due.Charge.Id}' in the ledger '{loss.Due.Ledger}' was given up. The log has all such charges.";
+            return $"The charge for '{loss.Reservation}' in the ledger '{loss.Ledger}' was given up. The log has all such charges.";
         }
 
         return Volatile.Read(ref _delayed) > 0 ? "Charges for calls of a model are waiting for the ledger." : null;
@@ -82,45 +76,39 @@ internal sealed partial class BudgetMonitor(ILogger logger, TimeProvider clock, 
     /// <seealso href="docs/guides/chat-budget.md#when-a-charge-fails"/>
     [LoggerMessage(
         EventId = 3000, Level = LogLevel.Warning,
-        Message = "The charge '{Charge}' of {Price} in the ledger '{Ledger}' is delayed. Its reservation is '{Reservation}'.")]
-    private static partial void LogDelayed(ILogger log, TransactionId charge, decimal price, LedgerName ledger, TransactionId reservation);
+        Message = "The charge of {Price} for '{Reservation}' in the ledger '{Ledger}' is delayed. Its reference is '{Reference}'.")]
+    private static partial void LogDelayed(ILogger log, decimal price, TransactionId reservation, LedgerName ledger, Reference reference);
 
     [LoggerMessage(
-        EventId = 3001, Level = LogLevel.Information, Message = "The delayed charge '{Charge}' in the ledger '{Ledger}' is recorded.")]
-    private static partial void LogRecorded(ILogger log, TransactionId charge, LedgerName ledger);
+        EventId = 3001, Level = LogLevel.Information,
+        Message = "The delayed charge for '{Reservation}' in the ledger '{Ledger}' is recorded.")]
+    private static partial void LogRecorded(ILogger log, TransactionId reservation, LedgerName ledger);
 
     /// <seealso href="docs/guides/chat-budget.md#when-a-charge-fails"/>
     [LoggerMessage(
         EventId = 3002, Level = LogLevel.Error,
-        Message = "The charge '{Charge}' of {Price} in the ledger '{Ledger}' is given up. Its reservation is '{Reservation}'.")]
+        Message = "The charge of {Price} for '{Reservation}' in the ledger '{Ledger}' is given up. Its reference is '{Reference}'.")]
     private static partial void LogLost(
-        ILogger log, Exception cause, TransactionId charge, decimal price, LedgerName ledger, TransactionId reservation);
+        ILogger log, Exception cause, decimal price, TransactionId reservation, LedgerName ledger, Reference reference);
 
     /// <seealso href="docs/guides/chat-budget.md#when-a-charge-fails"/>
     [LoggerMessage(
         EventId = 3003, Level = LogLevel.Error,
-        Message = "The host stops before the charge '{Charge}' of {Price} in the ledger '{Ledger}' is confirmed. "
-            + "Its reservation is '{Reservation}'.")]
-    private static partial void LogStopped(ILogger log, TransactionId charge, decimal price, LedgerName ledger, TransactionId reservation);
+        Message = "The host stops before the charge of {Price} for '{Reservation}' in the ledger '{Ledger}' is confirmed. "
+            + "Its reference is '{Reference}'.")]
+    private static partial void LogStopped(ILogger log, decimal price, TransactionId reservation, LedgerName ledger, Reference reference);
 
     /// <seealso href="docs/guides/chat-budget.md#edge-cases"/>
     [LoggerMessage(
         EventId = 3004, Level = LogLevel.Warning,
-        Message = "The ledger '{Ledger}' refuses the charge '{Charge}', so the budget tries to settle the reservation '{Reservation}'.")]
-    private static partial void LogRefused(
-        ILogger log, Exception refusal, TransactionId charge, LedgerName ledger, TransactionId reservation);
-
-    /// <seealso href="docs/guides/chat-budget.md#edge-cases"/>
-    [LoggerMessage(
-        EventId = 3005, Level = LogLevel.Warning,
         Message = "The reservation '{Reservation}' in the ledger '{Ledger}' cannot be renewed, and may expire before its call ends.")]
     private static partial void LogNotRenewed(ILogger log, Exception cause, TransactionId reservation, LedgerName ledger);
 
     /// <seealso href="docs/guides/chat-budget.md#edge-cases"/>
     [LoggerMessage(
-        EventId = 3006, Level = LogLevel.Warning,
+        EventId = 3005, Level = LogLevel.Warning,
         Message = "The reservation '{Reservation}' in the ledger '{Ledger}' cannot be released before its timeout.")]
     private static partial void LogNotReleased(ILogger log, Exception cause, TransactionId reservation, LedgerName ledger);
 
-    private sealed record Loss(DueCharge Due, long Timestamp);
+    private sealed record Loss(LedgerName Ledger, TransactionId Reservation, long Timestamp);
 }

@@ -8,33 +8,23 @@ namespace Synod.Extensions.AI;
 /// Holds the estimate of one call. Its timeout is short, so that a dead process blocks no money for long. While the call runs, each
 /// pending transaction is replaced by the next before it expires.
 /// </summary>
-/// <param name="amount">The estimate. If it is 0, nothing is reserved.</param>
-internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, Reference reference, Amount amount)
+internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, Reference reference, Amount estimate)
 {
     // A caller may drop a stream without disposing of it, and that call never ends.
     private static readonly TimeSpan LongestRenewal = TimeSpan.FromHours(1);
 
     private readonly TaskCompletionSource _callEnded = new();
-    private Task _renewing = Task.CompletedTask;
-    private int _confirmedNumber = 1;
 
-    /// <summary>The id of the call's charge. The ids of its pending transactions begin with it.</summary>
-    public TransactionId ChargeId { get; } = TransactionId.Parse($"chat:{Guid.CreateVersion7():N}");
-
-    /// <summary>The first pending transaction. A settlement finds the newest one from it.</summary>
-    public TransactionId FirstId => IdOf(1);
+    /// <summary>The first pending transaction. A settlement finds the newest one from it, also while a renewal is under way.</summary>
+    public TransactionId Id { get; } = TransactionId.Parse($"chat:{Guid.CreateVersion7():N}");
 
     /// <summary>Reserves the estimate, or throws. After an exception, the model must not be called.</summary>
     public async Task OpenAsync(Asset asset, CancellationToken cancellationToken)
     {
-        if (amount.IsZero)
-        {
-            return;
-        }
-
+        await services.RequireSettlementsAsync(payer.Ledger, cancellationToken);
         try
         {
-            var reserved = await services.Client.SubmitAsync(payer.Ledger, Numbered(1), cancellationToken);
+            var reserved = await services.Client.SubmitAsync(payer.Ledger, Reserve(Id), cancellationToken);
             RequireAsset(reserved.Value, asset);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -45,35 +35,19 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
             throw;
         }
 
-        _renewing = RenewAsync();
+        _ = RenewAsync();
     }
 
-    /// <summary>Ends the renewals, and returns the newest pending transaction that was confirmed; null if nothing was reserved.</summary>
-    public async Task<TransactionId?> StopRenewingAsync()
-    {
-        if (amount.IsZero)
-        {
-            return null;
-        }
-
-        _callEnded.TrySetResult();
-        await _renewing;
-        return IdOf(_confirmedNumber);
-    }
+    public void StopRenewing() => _callEnded.TrySetResult();
 
     /// <summary>Releases the money. If that fails, the timeout releases it.</summary>
     public Task ReleaseAsync() => services.WaitBrieflyAsync(Task.Run(SettleAtZeroAsync));
 
     private async Task SettleAtZeroAsync()
     {
-        if (await StopRenewingAsync() is not { } newest)
-        {
-            return;
-        }
-
         try
         {
-            await services.Client.SettleAsync(payer.Ledger, new SettlePending(newest, Amount.Zero));
+            await services.Client.SettleAsync(payer.Ledger, new SettlePending(Id, Amount.Zero));
         }
         catch (SynodProblemException e) when (e.Problem.Code is ProblemCodes.AlreadyExpired or ProblemCodes.TransactionNotFound)
         {
@@ -81,7 +55,7 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
         }
         catch (Exception e)
         {
-            services.Monitor.NoteFailedRelease(payer.Ledger, newest, e);
+            services.Monitor.NoteFailedRelease(payer.Ledger, Id, e);
         }
     }
 
@@ -89,6 +63,7 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
     private async Task RenewAsync()
     {
         var started = services.Clock.GetTimestamp();
+        var renewals = 0;
         using var timer = new PeriodicTimer(services.Budget.ReservationTimeout / 3, services.Clock);
         while (true)
         {
@@ -101,12 +76,17 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
             try
             {
                 // After an unknown outcome, the next tick sends the same transaction again.
-                await services.Client.SubmitAsync(payer.Ledger, Numbered(_confirmedNumber + 1) with { Replaces = IdOf(_confirmedNumber) });
-                _confirmedNumber++;
+                await services.Client.SubmitAsync(payer.Ledger, Renew(renewals + 1));
+                renewals++;
+            }
+            catch (Exception) when (_callEnded.Task.IsCompleted)
+            {
+                // The call needs no renewal any more, and its settlement may have come first.
+                return;
             }
             catch (Exception e)
             {
-                services.Monitor.NoteFailedRenewal(payer.Ledger, IdOf(_confirmedNumber), e);
+                services.Monitor.NoteFailedRenewal(payer.Ledger, Id, e);
                 if (!LedgerFailures.IsTransient(e))
                 {
                     return;
@@ -125,12 +105,16 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
         }
     }
 
-    private SubmitTransaction Numbered(int number) => new(IdOf(number), payer.TransfersOf(amount))
+    private SubmitTransaction Reserve(TransactionId id) => new(id, payer.TransfersOf(estimate))
     {
         Pending = new PendingTerms((long)services.Budget.ReservationTimeout.TotalSeconds),
         Reference = reference,
     };
 
-    private TransactionId IdOf(int number) =>
-        TransactionId.Parse(string.Create(CultureInfo.InvariantCulture, $"{ChargeId.Value}:estimate:{number}"));
+    // A renewal takes no further money. But another shard counts it before it releases the old amount, and would refuse it near a cap.
+    private SubmitTransaction Renew(int number) =>
+        Reserve(IdAfter(number)) with { Replaces = IdAfter(number - 1), PastOverdraft = true, PastFreeze = true };
+
+    private TransactionId IdAfter(int renewals) =>
+        renewals == 0 ? Id : TransactionId.Parse(string.Create(CultureInfo.InvariantCulture, $"{Id.Value}:{renewals}"));
 }

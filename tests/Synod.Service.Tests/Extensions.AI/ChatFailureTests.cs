@@ -98,20 +98,50 @@ public class ChatFailureTests
         Assert.Equal((0, 0), await books.ReadAsync());
     }
 
-    [Fact]
-    public async Task A_long_stream_keeps_its_reservation()
+    // With four shards, the cap is on another shard than the credits.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_long_stream_keeps_its_reservation_although_that_fills_the_cap(int shards)
     {
-        await using var books = await OpenAsync();
+        await using var books = await OpenAsync(cap: 209, shards: shards);
         await using var stream = await BeginStreamAsync(books);
+        Assert.Equal(shards == 1, Placement.ShardOf(Credits, shards) == Placement.ShardOf(Team, shards));
+        var renewals = 0;
+        books.Faults.OnWrite = async (_, send) =>
+        {
+            var written = await send();
+            Interlocked.Increment(ref renewals);
+            return written;
+        };
 
-        for (var number = 2; number <= 6; number++)
+        for (var number = 1; number <= 5; number++)
         {
             books.Time.Advance(RenewalPeriod);
-            await WaitForReservationAsync(books, number);
+            await Eventually.TrueAsync(() => Volatile.Read(ref renewals) == number);
         }
 
         Assert.Equal((0, 209), await books.ReadAsync());
         await FinishAsync(stream);
+        Assert.Equal((50, 0), await books.ReadAsync());
+    }
+
+    [Fact]
+    public async Task The_charge_does_not_wait_for_a_renewal_which_then_reserves_nothing()
+    {
+        await using var books = await OpenAsync();
+        await using var stream = await BeginStreamAsync(books);
+        var held = new TaskCompletionSource<Func<Task>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        books.Faults.OnWrite = (request, send) => request is SubmitTransaction && held.TrySetResult(send)
+            ? new TaskCompletionSource<Written<TransactionDetails>>().Task
+            : send();
+
+        books.Time.Advance(RenewalPeriod);
+        var sendRenewal = await held.Task;
+        await FinishAsync(stream);
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(sendRenewal);
+
+        Assert.Equal(ProblemCodes.AlreadyReplaced, refusal.Problem.Code);
         Assert.Equal((50, 0), await books.ReadAsync());
     }
 
@@ -127,16 +157,16 @@ public class ChatFailureTests
         };
 
         books.Time.Advance(RenewalPeriod);
-        await WaitForReservationAsync(books, 2);
+        await Eventually.TrueAsync(() => books.HasLogged(LogLevel.Warning, "cannot be renewed"));
+        Assert.EndsWith(":1", Assert.Single(await books.ListPendingAsync()).Value, StringComparison.Ordinal);
         await FinishAsync(stream);
 
         Assert.Equal((50, 0), await books.ReadAsync());
         Assert.Equal("small in=10 cached=0 out=20", await books.ReadReferenceAsync());
-        Assert.True(books.HasLogged(LogLevel.Warning, "cannot be renewed"));
     }
 
     [Fact]
-    public async Task A_reservation_without_renewals_expires_and_its_call_is_still_charged()
+    public async Task A_reservation_without_renewals_expires_and_its_call_is_still_charged_once()
     {
         await using var books = await OpenAsync();
         await using var stream = await BeginStreamAsync(books);
@@ -146,7 +176,9 @@ public class ChatFailureTests
         books.Time.Advance(TimeSpan.FromMinutes(2));
         Assert.Equal((0, 0), await books.ReadAsync());
         await FinishAsync(stream);
+        var byStaff = await books.Books.SettleAsync(Name, new SettlePending(Assert.Single(books.Charges).Reservation, new Amount(50)));
 
+        Assert.False(byStaff.IsNew);
         Assert.Equal((50, 0), await books.ReadAsync());
         Assert.Equal("small in=10 cached=0 out=20", await books.ReadReferenceAsync());
     }
@@ -161,9 +193,8 @@ public class ChatFailureTests
         await books.Books.CaptureAsync(Name, new CapturePending(TransactionId.Parse("part"), reservation, [new(30), new(30)]));
         await FinishAsync(stream);
 
-        var charge = Assert.Single(books.Charges);
         Assert.Equal((50, 0), await books.ReadAsync());
-        Assert.Equal((reservation, true), (charge.Id, charge.IsRecorded));
+        Assert.Equal("small in=10 cached=0 out=20", await books.ReadReferenceAsync());
     }
 
     [Fact]
@@ -176,8 +207,23 @@ public class ChatFailureTests
         await FinishAsync(stream);
 
         Assert.Equal((0, 0), await books.ReadAsync());
-        Assert.False(Assert.Single(books.Charges).IsRecorded);
+        Assert.Null(Assert.Single(books.Charges).Id);
         Assert.True(books.HasLogged(LogLevel.Error, "is given up"));
+    }
+
+    [Fact]
+    public async Task A_key_that_may_no_longer_settle_gets_no_further_responses()
+    {
+        await using var books = await OpenAsync();
+        await books.Chat.GetResponseAsync("Hello");
+        var forbidden = new SynodProblemException(403, Problem.Of(ProblemCodes.Forbidden, "The key lacks past-overdraft."));
+        books.Faults.OnWrite = (request, send) => request is SettlePending ? throw forbidden : send();
+
+        await books.Chat.GetResponseAsync("Hello");
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => books.Chat.GetResponseAsync("Hello"));
+
+        Assert.Same(forbidden, refusal);
+        Assert.Equal(2, books.Model.Calls.Count);
     }
 
     [Theory]
@@ -216,9 +262,9 @@ public class ChatFailureTests
         books.Lifetime.NotifyStopped();
 
         var charge = Assert.Single(books.Charges);
-        Assert.False(charge.IsRecorded);
-        Assert.True(books.HasLogged(LogLevel.Warning, $"'{charge.Id}' of 0.000050 in the ledger 'acme' is delayed"));
-        Assert.True(books.HasLogged(LogLevel.Error, $"The host stops before the charge '{charge.Id}'"));
+        Assert.Null(charge.Id);
+        Assert.True(books.HasLogged(LogLevel.Warning, $"0.000050 for '{charge.Reservation}' in the ledger 'acme' is delayed"));
+        Assert.True(books.HasLogged(LogLevel.Error, $"The host stops before the charge of 0.000050 for '{charge.Reservation}'"));
         Assert.Equal(HealthStatus.Degraded, await books.CheckHealthAsync());
 
         recovered.SetResult();
@@ -242,9 +288,9 @@ public class ChatFailureTests
         };
 
         await FinishAsync(stream);
-        await Eventually.TrueAsync(() => books.HasLogged(LogLevel.Error, $"is given up. Its reservation is '{reservation}'"));
+        await Eventually.TrueAsync(() => books.HasLogged(LogLevel.Error, $"'{reservation}' in the ledger 'acme' is given up"));
 
-        Assert.False(Assert.Single(books.Charges).IsRecorded);
+        Assert.Null(Assert.Single(books.Charges).Id);
         Assert.Equal("lost", Assert.Single(outcomes));
         Assert.Equal(HealthStatus.Degraded, await books.CheckHealthAsync());
 
@@ -267,9 +313,6 @@ public class ChatFailureTests
         Assert.True(await stream.MoveNextAsync());
         Assert.False(await stream.MoveNextAsync());
     }
-
-    private static Task WaitForReservationAsync(ChatBooks books, int number) => Eventually.TrueAsync(
-        async () => await books.ListPendingAsync() is [var open] && open.Value.EndsWith($":estimate:{number}", StringComparison.Ordinal));
 
     // All tests share the meter. The calling test's measurements are those that are made in its execution context.
     private static MeterListener ListenForOutcomes(ConcurrentQueue<object?> outcomes)

@@ -22,13 +22,14 @@ public class ChatPriceTests
 
         // 5 + 5 * 0.25 + 20 * 2 = 46.25, which is rounded up.
         var charge = Assert.Single(books.Charges);
+        var id = StepIds.ForSettlement(charge.Reservation);
         Assert.Equal("Hi", response.Text);
-        Assert.Equal(new ChatCharge(charge.Id, 0.000047m, "small", new(10, 5, 20, IsEstimate: false)) { IsRecorded = true }, charge);
+        Assert.Equal(new ChatCharge(charge.Reservation, 0.000047m, "small", new(10, 5, 20, IsEstimate: false)) { Id = id }, charge);
         Assert.Equal((47, 0), await books.ReadAsync());
 
         var keys = TrustedKeys.Parse(await books.Books.ReadKeyHistoryAsync(Name));
-        var proved = Assert.IsType<TransactionPosted>((await books.Books.VerifiedReceiptAsync(Name, charge.Id, trusted: keys)).Entry);
-        var recorded = await books.Books.ReadTransactionAsync(Name, charge.Id);
+        var proved = Assert.IsType<TransactionPosted>((await books.Books.VerifiedReceiptAsync(Name, id, trusted: keys)).Entry);
+        var recorded = await books.Books.ReadTransactionAsync(Name, id);
         Assert.Equal("small in=10 cached=5 out=20", proved.Reference.Value);
         Assert.Equal("7", recorded.Metadata!.GetValueOrDefault("conversation"));
         Assert.False(recorded.PastOverdraft);
@@ -114,7 +115,19 @@ public class ChatPriceTests
     }
 
     [Fact]
-    public async Task The_reports_of_a_stream_add_up()
+    public async Task Running_totals_in_a_stream_are_billed_once()
+    {
+        await using var books = await OpenAsync();
+        books.Model.Play(Usage(10, null, cached: 4), "Hi", Usage(10, 2, cached: 4), " there", Usage(10, 5, cached: 4));
+
+        await books.Chat.GetStreamingResponseAsync("Hello").ToChatResponseAsync();
+
+        Assert.Equal("small in=10 cached=4 out=5", await books.ReadReferenceAsync());
+        Assert.Equal((17, 0), await books.ReadAsync());
+    }
+
+    [Fact]
+    public async Task Reports_of_only_output_add_up()
     {
         await using var books = await OpenAsync();
         books.Model.Play(Usage(10, 1), "Hi", Usage(null, 4), "The text after the last report is not billed again.");
@@ -164,9 +177,10 @@ public class ChatPriceTests
     }
 
     [Fact]
-    public async Task A_free_model_needs_no_funds_and_records_nothing()
+    public async Task A_free_model_needs_no_funds_and_records_nothing_whichever_model_answers()
     {
         await using var books = await OpenAsync(funds: 1);
+        books.Model.Play(new ChatResponseUpdate(ChatRole.Assistant, "Hi") { ModelId = "large" }, Usage(10, 20));
 
         await books.Chat.GetResponseAsync("Hello", new ChatOptions { ModelId = "free" });
 

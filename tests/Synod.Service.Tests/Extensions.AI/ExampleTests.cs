@@ -10,8 +10,10 @@ namespace Synod.Extensions.AI.Tests;
 /// <summary>The code of docs/guides/chat-budget.md.</summary>
 public class ExampleTests
 {
-    [Fact]
-    public async Task A_chat_is_billed_as_the_guide_says()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public async Task A_chat_is_billed_as_the_guide_says(int shards)
     {
         var builder = Host.CreateEmptyApplicationBuilder(settings: null);
         builder.Services.AddSingleton<TimeProvider>(new FakeTimeProvider()).AddSynodTestLedger();
@@ -19,17 +21,19 @@ public class ExampleTests
 
         var acme = LedgerName.Parse("acme");
         var usd = Asset.Parse("USD/6");
-        builder.Services.DeclareSynodLedger(new LedgerDeclaration(acme)
+        var books = new LedgerDeclaration(acme)
         {
             Chart =
             [
                 new("bank") { Asset = usd, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited },
                 new("credits") { Asset = usd },
-                new("users:*") { Asset = usd, DebitLimits = [new(LimitPeriod.Day, usd.ToAmount(2.00m))] },
+                new("users:*") { Asset = usd, Overdraft = Overdraft.Unlimited, DebitLimits = [new(LimitPeriod.Day, usd.ToAmount(2.00m))] },
                 new("usage") { Asset = usd },
             ],
-        });
+        };
+        books = books with { Shards = shards };
 
+        builder.Services.DeclareSynodLedger(books);
         var prices = new ChatPriceList(usd) { ["small"] = new(InputPerMillion: 0.50m, OutputPerMillion: 2.00m) };
         builder.Services.AddChatClient(model).UseFunctionInvocation().UseSynodBudget(new ChatBudget(prices));
         builder.Services.AddHealthChecks().AddSynodBudget();
@@ -47,10 +51,14 @@ public class ExampleTests
         var charges = new List<ChatCharge>();
         var response = await chat.PaidBy(payer, charges.Add).GetResponseAsync("Hello");
 
-        var transaction = await ledger.ReadTransactionAsync(acme, charges[0].Id);
-        Console.WriteLine($"{charges[0].Price} USD for {transaction.Reference}");
+        if (charges[0].Id is { } id)
+        {
+            var transaction = await ledger.ReadTransactionAsync(acme, id);
+            Console.WriteLine($"{charges[0].Price} USD for {transaction.Reference}");
+        }
 
-        Assert.Equal(("Hi there", 0.000045m, "small in=10 cached=0 out=20"), (response.Text, charges[0].Price, transaction.Reference));
+        var recorded = await ledger.ReadTransactionAsync(acme, Assert.NotNull(charges[0].Id));
+        Assert.Equal(("Hi there", 0.000045m, "small in=10 cached=0 out=20"), (response.Text, charges[0].Price, recorded.Reference));
         await host.StopAsync();
     }
 }

@@ -97,7 +97,8 @@ internal sealed class ChatBooks : IAsyncDisposable
         return ((int)credits.DebitsPosted.Value, (int)(credits.Balance - credits.Available));
     }
 
-    public async Task<string> ReadReferenceAsync() => (await Books.ReadTransactionAsync(Name, Assert.Single(Charges).Id)).Reference;
+    public async Task<string> ReadReferenceAsync() =>
+        (await Books.ReadTransactionAsync(Name, Assert.NotNull(Assert.Single(Charges).Id))).Reference;
 
     public async Task<TransactionId[]> ListPendingAsync() =>
         await Books.ListTransactionsAsync(Name, new TransactionQuery { Status = TransactionStatus.Pending })
