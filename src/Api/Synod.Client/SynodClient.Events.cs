@@ -58,6 +58,12 @@ public sealed partial class SynodClient : IEventPages
     {
         ArgumentNullException.ThrowIfNull(query);
         ArgumentNullException.ThrowIfNull(query.Prefix);
+        if (waits)
+        {
+            // A stream polls for as long as it runs, which would fill its caller's trace, or begin one for each poll.
+            BackgroundTrace.Begin();
+        }
+
         var wait = waits ? _sender.EventWaitSeconds : 0;
         string[] parameters =
         [

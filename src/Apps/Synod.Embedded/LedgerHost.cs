@@ -87,6 +87,8 @@ internal sealed partial class LedgerHost : ILedgerHost, IAsyncDisposable, IDispo
 
     private async Task OpenAsync()
     {
+        // The first call may open the store, whose timers and loops outlive that call.
+        ShardTracing.BeginBackground();
         try
         {
             await _standby.OpenAsync(CancellationToken.None);

@@ -29,6 +29,7 @@ internal sealed class SharedRun(Func<Task> work)
 
     private async Task RunAsync()
     {
+        BackgroundTrace.Begin();
         _isInside.Value = true;
         await work();
     }

@@ -35,6 +35,7 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
             return;
         }
 
+        BackgroundTrace.Begin();
         var time = services.GetService<TimeProvider>() ?? TimeProvider.System;
         await StartedAsync(stoppingToken);
         var failures = 0;

@@ -51,6 +51,7 @@ internal sealed class WebhookTargets(
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
+        ActivityHeadersPropagator = null,
         ConnectTimeout = Timeouts.WebhookConnect,
         PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         ConnectCallback = async (context, cancellationToken) => await connect(

@@ -9,8 +9,10 @@ namespace Synod.Gateway;
 /// </summary>
 internal readonly struct RequestReport(ServiceRequest request, ILogger logger) : IDisposable
 {
-    private readonly Activity? _activity =
-        GatewayTelemetry.Source.StartActivity(request.Kind)?.SetTag("synod.ledger", request.About?.Value);
+    private readonly Activity? _activity = GatewayTelemetry.Source.HasListeners() && !BackgroundTrace.Contains(Activity.Current)
+        ? GatewayTelemetry.Source.StartActivity(request.Kind)?.SetTag("synod.ledger", request.About?.Value)
+        : null;
+
     private readonly long _start = Stopwatch.GetTimestamp();
 
     private string Ledger => request.About?.Value ?? "all ledgers";

@@ -15,6 +15,7 @@ internal sealed partial class WebhookService(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        ShardTracing.BeginBackground();
         Webhooks.IsDelivering = true;
         using var http = WebhookTargets.Of(options).CreateClient();
         try

@@ -12,6 +12,7 @@ using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using Synod.Engine.Ports;
 using Synod.Gateway;
+using Synod.Ledger;
 
 namespace Synod.Server.Shared;
 
@@ -67,7 +68,14 @@ public static class TelemetryExport
 
     private static void Trace(TracerProviderBuilder traces, bool hasSampler) =>
         (hasSampler ? traces : traces.SetSampler(new ParentBasedSampler(new RequestSampler(TimeProvider.System))))
-        .AddSource(Requests, OutgoingRequests, GatewayTelemetry.Name, ShardTracing.Name, Grains);
+        .AddSource(Requests, OutgoingRequests, GatewayTelemetry.Name, ShardTracing.Name, Grains)
+        .AddProcessor(new BackgroundFilter());
+
+    // The sampler of OTEL_TRACES_SAMPLER may ignore a span's parent, as Aspire's does.
+    private sealed class BackgroundFilter : BaseProcessor<Activity>
+    {
+        public override void OnStart(Activity data) => BackgroundTrace.Filter(data);
+    }
 }
 
 /// <summary>

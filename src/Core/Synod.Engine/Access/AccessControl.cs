@@ -144,6 +144,7 @@ public sealed partial class AccessControl(IEntropy? entropy, TimeProvider time, 
     /// <param name="stop">Ends it, without an exception.</param>
     public async Task KeepRefreshingAsync(TimeProvider clock, ILogger log, CancellationToken stop)
     {
+        ShardTracing.BeginBackground();
         using var gauge = new TroubleGauge(BackgroundWork.Keys, () => _warning);
         string? harm = null;
         while (!stop.IsCancellationRequested)

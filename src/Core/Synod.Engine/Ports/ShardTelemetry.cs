@@ -21,6 +21,19 @@ public static class ShardTracing
     /// <summary>The caller's current activity; null if tracing is off.</summary>
     internal static Activity? Caller => Source.HasListeners() ? Activity.Current : null;
 
+    /// <summary>Makes the rest of the calling method background work, which belongs to no trace. That method must be async.</summary>
+    public static void BeginBackground()
+    {
+        if (Source.HasListeners())
+        {
+            BackgroundTrace.Begin();
+            return;
+        }
+
+        // Under any current activity, HttpClient creates an activity and a header for each request, such as a vote's.
+        Activity.Current = null;
+    }
+
     /// <summary>
     /// Starts the tracing span for one caller's commands, when they arrive in a message that batches the commands of several callers; null
     /// if that caller is not traced.

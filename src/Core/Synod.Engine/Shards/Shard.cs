@@ -68,6 +68,7 @@ public sealed partial class Shard : IShard
     /// </summary>
     public async Task RunLoopAsync(CancellationToken cancellationToken)
     {
+        ShardTracing.BeginBackground();
         while (true)
         {
             try

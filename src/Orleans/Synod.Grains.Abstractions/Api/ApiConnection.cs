@@ -9,6 +9,8 @@ internal sealed class ApiConnection : IClusterConnectionStatusObserver
     private TaskCompletionSource _gatewayLost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private IApiGrain? _grain;
 
+    public ApiConnection() => GrainTracing.Listen();
+
     /// <summary>A connection that learns when the client app loses a gateway of Orleans.</summary>
     public static ApiConnection Of(IClientBuilder client)
     {

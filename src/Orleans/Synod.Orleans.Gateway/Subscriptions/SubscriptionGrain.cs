@@ -129,7 +129,7 @@ internal abstract partial class SubscriptionGrain : Grain, ISubscriptionGrain, I
     {
         // The loop outlives the call that starts it. Nothing of that call may reach the application's grains.
         RequestContext.Clear();
-        Activity.Current = null;
+        BackgroundTrace.Begin();
         var failures = 0;
         var failedAt = (Cursor: "", EventsLeft: default(int?));
         while (!_isResting && !stop.IsCancellationRequested)

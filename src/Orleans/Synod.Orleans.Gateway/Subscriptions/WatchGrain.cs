@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
@@ -91,7 +90,7 @@ internal abstract partial class WatchGrain : Grain, IWatchGrain
     {
         // The loop outlives the call that starts it.
         RequestContext.Clear();
-        Activity.Current = null;
+        BackgroundTrace.Begin();
         var client = ServiceProvider.GetRequiredService<ISynodClient>();
         var named = _subscriptions.OfType<LedgerSubscription>().ToArray();
         var heads = new HeadWatch(client, named.Select(one => one.Ledger).ToHashSet(), _log);

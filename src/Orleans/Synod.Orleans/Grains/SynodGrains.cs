@@ -22,6 +22,7 @@ public static class SynodGrains
     public static ISiloBuilder AddSynodGrains(
         this ISiloBuilder silo, Func<IServiceProvider, ClusterPorts> ports, ShardOptions? options = null)
     {
+        GrainTracing.Listen(typeof(ILinkGrain), typeof(IShardGrain), typeof(ISiloGrain), typeof(ISlotGrain), typeof(IStandbyGrain));
         silo.UseShardOptions(_ => options ?? new ShardOptions());
         silo.Services.AddSingleton(ports);
         silo.Services.AddSingleton(CreateParts);

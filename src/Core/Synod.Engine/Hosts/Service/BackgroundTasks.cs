@@ -38,6 +38,7 @@ public sealed partial class BackgroundTasks(ILogger log)
     {
         try
         {
+            ShardTracing.BeginBackground();
             await loop(stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

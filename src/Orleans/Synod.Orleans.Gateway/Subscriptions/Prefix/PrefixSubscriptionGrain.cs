@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -121,7 +120,7 @@ internal abstract partial class PrefixSubscriptionGrain : Grain, IPrefixSubscrip
     {
         // The loop outlives the call that starts it. Nothing of that call may reach the application's grains.
         RequestContext.Clear();
-        Activity.Current = null;
+        BackgroundTrace.Begin();
         try
         {
             StoredRecord<PrefixWatchState>? stored = null;

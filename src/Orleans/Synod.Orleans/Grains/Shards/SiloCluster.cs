@@ -32,7 +32,11 @@ internal sealed class SiloCluster(IGrainFactory grains, ShardLocations places, S
         grains.GetGrain<IShardGrain>(shard.ToString())
             .CallAsync(new OperationCall<bool>(new VisitShard()), confirmed: 0, cancellationToken);
 
-    public Task RunAsync(Func<Task> work) => Task.Run(work);
+    public Task RunAsync(Func<Task> work) => Task.Run(async () =>
+    {
+        ShardTracing.BeginBackground();
+        await work();
+    });
 
     public void ReportStart(string message) => readiness.Starting(message);
 

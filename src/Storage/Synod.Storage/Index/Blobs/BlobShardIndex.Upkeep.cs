@@ -45,6 +45,7 @@ public sealed partial class BlobShardIndex
 
     private async Task TickAsync()
     {
+        ShardTracing.BeginBackground();
         while (!_isDisposed)
         {
             try
