@@ -639,6 +639,9 @@ type LedgerEvent struct {
 
 	// The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none.
 	Receipt string `json:"receipt,omitzero"`
+
+	// The W3C trace context of the request that caused the event, if that was traced and is recent. Omitted if there is none.
+	Traceparent string `json:"traceparent,omitzero"`
 }
 
 // EventPage: A page of events.

@@ -12,7 +12,7 @@ var builder = Host.CreateApplicationBuilder(args);
 var stores = builder.Configuration["LEDGER_STORES"] ?? "UseDevelopmentStorage=true";
 builder.UseOrleansClient(client => client.UseSynod(cluster => cluster.Stores = stores.Split(' ')).AddActivityPropagation());
 builder.Services.AddOpenTelemetry()
-    .WithTracing(traces => traces.AddSource(tracing.Name, "Microsoft.Orleans.Application").AddOtlpExporter());
+    .WithTracing(traces => traces.AddSource(tracing.Name, "Synod.Client", "Microsoft.Orleans.Application").AddOtlpExporter());
 using var host = builder.Build();
 await host.StartAsync();
 var ledger = host.Services.GetRequiredService<ISynodClient>();

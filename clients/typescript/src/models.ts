@@ -568,6 +568,8 @@ export interface LedgerEvent {
   data: EventData;
   /** The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none. */
   receipt?: string | null;
+  /** The W3C trace context of the request that caused the event, if that was traced and is recent. Omitted if there is none. */
+  traceparent?: string | null;
 }
 
 /** A page of events. */

@@ -48,6 +48,8 @@ internal sealed class PagedList<TPage, T>(
 {
     private const string Csv = "text/csv";
 
+    private static readonly string SpanName = $"ApiList<{typeof(T).Name}>";
+
     private string First => query.Length == 0 ? path : $"{path}?{query}";
 
     public override async IAsyncEnumerable<string> ReadCsvAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -55,7 +57,7 @@ internal sealed class PagedList<TPage, T>(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancelled, cancellationToken);
         for (string? address = First, names = null; address is not null;)
         {
-            var answer = await sender.SendAsync(ApiRequest.Get(address, Csv), either.Token);
+            var answer = await sender.SendAsync(ApiRequest.Get(address, Csv), either.Token, SpanName);
             foreach (var record in CsvRecords.Split(Encoding.UTF8.GetString(answer.Body)).Skip(names is null ? 0 : 1))
             {
                 names ??= record;
@@ -79,7 +81,7 @@ internal sealed class PagedList<TPage, T>(
         {
             // The first request of a paged list always has a query, so the cursor is appended with "&".
             var next = cursor is null ? "" : "&cursor=" + Uri.EscapeDataString(cursor);
-            var page = await sender.AskAsync(ApiRequest.Get(First + next), type, either.Token);
+            var page = await sender.AskAsync(ApiRequest.Get(First + next), type, either.Token, SpanName);
             foreach (var item in page.Items)
             {
                 yield return item;

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Client;
 
 /// <summary>
@@ -23,7 +25,9 @@ internal interface IDirectCalls
 
     /// <summary>Submits, posts, captures, voids or reverses a transaction.</summary>
     /// <param name="id">The transaction to return.</param>
-    Task<Written<TransactionDetails>> WriteAsync(LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken);
+    /// <param name="method">The client's method, which names the span.</param>
+    Task<Written<TransactionDetails>> WriteAsync(
+        LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken, [CallerMemberName] string method = "");
 
     Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken);

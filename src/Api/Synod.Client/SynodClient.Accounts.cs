@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace Synod.Client;
 
@@ -25,12 +26,12 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> OpenAccountsAsync(
         LedgerName ledger, IReadOnlyList<OpenAccount> accounts, CancellationToken cancellationToken = default) =>
-        _direct?.OpenAccountsAsync(ledger, accounts, cancellationToken) ?? SubmitEachAsync(
+        ClientTracing.RunAsync(ledger, () => _direct?.OpenAccountsAsync(ledger, accounts, cancellationToken) ?? SubmitEachAsync(
             accounts,
             open => ApiRequest.Post(
                 ApiPath.Accounts(ledger), [.. open.Select(AccountRequest.From)], WireJson.Default.AccountRequestArray),
             (_, answer) => ReadJson(answer),
-            cancellationToken);
+            cancellationToken));
 
     /// <inheritdoc/>
     public async Task<AccountDetails> ChangeAccountAsync(
@@ -39,7 +40,8 @@ public sealed partial class SynodClient
         ArgumentNullException.ThrowIfNull(change);
         if (_direct is not null)
         {
-            return await _direct.ChangeAccountAsync(ledger, change, cancellationToken).ConfigureAwait(false);
+            return await ClientTracing.RunAsync(ledger, () => _direct.ChangeAccountAsync(ledger, change, cancellationToken))
+                .ConfigureAwait(false);
         }
 
         var request = new ChangeRequest(
@@ -47,7 +49,8 @@ public sealed partial class SynodClient
 
         // A change of a period needs the revision that its caller has read.
         return change is { Revision: null, ThisPeriod: null }
-            ? await Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.AccountChanged)
+            ? await ClientTracing.RunAsync(
+                ledger, () => Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.AccountChanged))
             : await SendAsync(change.Revision);
 
         async Task<int> ReadRevisionAsync() => (await ReadAccountAsync(ledger, change.Id, cancellationToken: cancellationToken)).Revision;
@@ -152,11 +155,12 @@ public sealed partial class SynodClient
             Query("effectiveBefore", effectiveBefore), PageSizeQuery(pageSize));
 
     private async Task<StatementSlice> ReadSliceAsync(
-        LedgerName ledger, AccountId id, string query, int limit, string? cursor, CancellationToken cancellationToken)
+        LedgerName ledger, AccountId id, string query, int limit, string? cursor, CancellationToken cancellationToken,
+        [CallerMemberName] string method = "")
     {
         var path = WithQuery(
             ApiPath.Account(ledger, id) + "/entries", query, PageSizeQuery(limit), cursor is null ? "" : Query("cursor", cursor));
-        return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.StatementSlice, cancellationToken);
+        return await _sender.AskAsync(ApiRequest.Get(path), SynodJson.Default.StatementSlice, cancellationToken, method);
     }
 
     private static string GroupsQuery(BalanceQuery query)

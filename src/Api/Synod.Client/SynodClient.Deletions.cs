@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Synod.Client;
 
 /// <content>The deletion of ledgers (docs/operate/tenants.md).</content>
@@ -23,6 +25,7 @@ public sealed partial class SynodClient
     public Task<DeletionDetails> ReadDeletionAsync(LedgerName name, CancellationToken cancellationToken = default) =>
         AskOfDeletionAsync(ApiRequest.Get(ApiPath.Ledger(name) + "/deletion"), cancellationToken);
 
-    private async Task<DeletionDetails> AskOfDeletionAsync(ApiRequest request, CancellationToken cancellationToken) =>
-        await _sender.AskAsync(request, SynodJson.Default.DeletionDetails, cancellationToken);
+    private async Task<DeletionDetails> AskOfDeletionAsync(
+        ApiRequest request, CancellationToken cancellationToken, [CallerMemberName] string method = "") =>
+        await _sender.AskAsync(request, SynodJson.Default.DeletionDetails, cancellationToken, method);
 }

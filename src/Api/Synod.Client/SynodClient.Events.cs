@@ -76,7 +76,7 @@ public sealed partial class SynodClient : IEventPages
             after is null ? "" : Query("after", after),
         ];
         var path = WithQuery(ApiPath.Ledger(ledger) + "/events", parameters);
-        return await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken);
+        return await _sender.AskAsync(ApiRequest.Get(path), WireJson.Default.EventSlice, cancellationToken, nameof(WatchAsync));
     }
 
     /// <inheritdoc/>
@@ -142,6 +142,7 @@ public sealed partial class SynodClient : IEventPages
         LedgerName ledger, string id, string eventId, CancellationToken cancellationToken = default) =>
         (await AskFailedAsync(ApiRequest.Delete(ApiPath.FailedEvent(ledger, id, eventId)), cancellationToken).ConfigureAwait(false))[0];
 
-    private async Task<IReadOnlyList<FailedEvent>> AskFailedAsync(ApiRequest request, CancellationToken cancellationToken) =>
-        (await _sender.AskAsync(request, WireJson.Default.FailedEventList, cancellationToken)).Events;
+    private async Task<IReadOnlyList<FailedEvent>> AskFailedAsync(
+        ApiRequest request, CancellationToken cancellationToken, [CallerMemberName] string method = "") =>
+        (await _sender.AskAsync(request, WireJson.Default.FailedEventList, cancellationToken, method)).Events;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Synod.Proofs;
 
 namespace Synod.Client;
@@ -41,11 +42,12 @@ public sealed partial class SynodClient
     private static string NextMembersPath(LedgerName ledger) => ApiPath.Ledger(ledger) + "/members/next";
 
     private static async Task<Written<LedgerSummary>> JoinAsync(
-        RetryingSender sender, MemberList list, string member, string? trust, CancellationToken cancellationToken)
+        RetryingSender sender, MemberList list, string member, string? trust, CancellationToken cancellationToken,
+        [CallerMemberName] string method = "")
     {
         ArgumentNullException.ThrowIfNull(list);
         var request = ApiRequest.Put(
             ApiPath.Ledger(MemberBlocks.LedgerOf(list)), new JoinRequest(list.ToString(), member, trust), WireJson.Default.JoinRequest);
-        return WrittenOf(await sender.SendAsync(request, cancellationToken), SynodJson.Default.LedgerSummary);
+        return WrittenOf(await sender.SendAsync(request, cancellationToken, method), SynodJson.Default.LedgerSummary);
     }
 }

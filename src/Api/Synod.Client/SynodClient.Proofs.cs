@@ -166,20 +166,20 @@ public sealed partial class SynodClient
     }
 
     private async IAsyncEnumerable<byte[]> ReadFilesAsync(
-        string path, string query, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string path, string query, [EnumeratorCancellation] CancellationToken cancellationToken, [CallerMemberName] string method = "")
     {
         var address = WithQuery(path, query, WitnessedQuery);
         while (address is not null)
         {
-            var answer = await _sender.SendAsync(ApiRequest.Get(address, PlainText), cancellationToken);
+            var answer = await _sender.SendAsync(ApiRequest.Get(address, PlainText), cancellationToken, method);
             yield return answer.Body;
             address = answer.NextPage is { } next ? path + next : null;
         }
     }
 
-    private async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken)
+    private async Task<string> ReadTextAsync(string path, CancellationToken cancellationToken, [CallerMemberName] string method = "")
     {
-        var answer = await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken);
+        var answer = await _sender.SendAsync(ApiRequest.Get(path, PlainText), cancellationToken, method);
         return Encoding.UTF8.GetString(answer.Body);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -29,27 +30,27 @@ public sealed partial class SynodClient
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitManyAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
+        ClientTracing.RunAsync(ledger, () => _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
             transactions,
             open => ApiRequest.Post(
                 ApiPath.Transactions(ledger), [.. open.Select(TransactionRequest.From)], WireJson.Default.TransactionRequestArray),
             (_, answer) => ReadJson(answer),
-            cancellationToken);
+            cancellationToken));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBulkAsync(
         LedgerName ledger, IReadOnlyList<SubmitTransaction> transactions, CancellationToken cancellationToken = default) =>
-        _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
+        ClientTracing.RunAsync(ledger, () => _direct?.SubmitManyAsync(ledger, transactions, cancellationToken) ?? SubmitEachAsync(
             transactions,
             open => ApiRequest.PostBytes(
                 ApiPath.Transactions(ledger), BulkTransactions.Encode(open), BulkTransactions.MediaType, BulkResults.MediaType),
             ReadBulk,
-            cancellationToken);
+            cancellationToken));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<ItemResult>> SubmitBatchAsync(
         LedgerName ledger, IReadOnlyList<Command> commands, bool atomic = false, bool preview = false,
-        CancellationToken cancellationToken = default) =>
+        CancellationToken cancellationToken = default) => ClientTracing.RunAsync(ledger, () =>
         _direct?.SubmitBatchAsync(ledger, commands, atomic, preview, cancellationToken) ?? RepeatedBatch.SubmitAsync(
             commands,
             items => SendBatchAsync(
@@ -61,7 +62,7 @@ public sealed partial class SynodClient
                 cancellationToken),
             _options.BeginRetries,
             cancellationToken,
-            areTogether: atomic || preview);
+            areTogether: atomic || preview));
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<ItemResult>> SubmitBatchJsonAsync(
@@ -190,12 +191,14 @@ public sealed partial class SynodClient
         ArgumentNullException.ThrowIfNull(change);
         if (_direct is not null)
         {
-            return await _direct.ChangeMetadataAsync(ledger, change, cancellationToken).ConfigureAwait(false);
+            return await ClientTracing.RunAsync(ledger, () => _direct.ChangeMetadataAsync(ledger, change, cancellationToken))
+                .ConfigureAwait(false);
         }
 
         var body = MarkRequest.From(change);
         return change.Revision is null
-            ? await Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged)
+            ? await ClientTracing.RunAsync(
+                ledger, () => Revisions.ChangeNewestAsync(ReadRevisionAsync, SendAsync, ProblemCodes.MetadataChanged))
             : await SendAsync(change.Revision);
 
         async Task<int> ReadRevisionAsync() => (await ReadTransactionAsync(ledger, change.Id, local: false, cancellationToken)).Revision;
@@ -223,10 +226,12 @@ public sealed partial class SynodClient
             cancellationToken);
 
     private static async Task<IReadOnlyList<ItemResult>> SendBatchAsync(
-        ApiSender sender, LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken) => RepeatedBatch.ResultsOf(
-            await sender.SendAsync(
-                ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview }, cancellationToken),
-            ReadJson);
+        ApiSender sender, LedgerName ledger, byte[] body, bool isPreview, CancellationToken cancellationToken,
+        [CallerMemberName] string method = "")
+    {
+        var request = ApiRequest.Post(ApiPath.Ledger(ledger) + "/batches") with { Body = body, IsWrite = !isPreview };
+        return RepeatedBatch.ResultsOf(await sender.SendAsync(request, cancellationToken, method), ReadJson);
+    }
 
     private static IReadOnlyList<ItemResult> ReadJson(ApiAnswer answer) => answer.Read(WireJson.Default.ItemResults).Results;
 

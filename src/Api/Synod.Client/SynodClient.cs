@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Synod.Client;
@@ -208,8 +209,9 @@ public sealed partial class SynodClient : ISynodClient
     /// <param name="refusal">The message for the client of an embedded ledger.</param>
     private RetryingSender RemoteSender(string refusal) => _sender as RetryingSender ?? throw new NotSupportedException(refusal);
 
-    private async Task<Written<T>> WriteAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
-        where T : class => WrittenOf(await _sender.SendAsync(request, cancellationToken), type);
+    private async Task<Written<T>> WriteAsync<T>(
+        ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken, [CallerMemberName] string method = "")
+        where T : class => WrittenOf(await _sender.SendAsync(request, cancellationToken, method), type);
 
     private static Written<T> WrittenOf<T>(ApiAnswer answer, JsonTypeInfo<T> type)
         where T : class => new(answer.Status == 201, answer.Read(type));

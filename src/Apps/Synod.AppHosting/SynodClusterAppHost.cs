@@ -105,7 +105,7 @@ public static class SynodClusterAppHost
             return cluster;
         }
 
-        // Aspire's own sampler would make a trace of each heartbeat and poll.
+        // Aspire's own sampler would trace each poll of the console, and each of Orleans' own requests to the store.
         all.ForEach(silo => silo.WithEnvironment("OTEL_TRACES_SAMPLER", "parentbased_always_off")
             .WithEnvironment("SYNOD_ACCEPTORS", tables.Length.ToString(CultureInfo.InvariantCulture))
             .WithEnvironment("SYNOD_SILO_NAME", silo.Resource.Name));

@@ -152,6 +152,9 @@ public sealed record LedgerEvent(EntryPlace Place, Entry Entry, TransactionEntry
     /// </summary>
     public ValueList<BalanceChange>? Balances { get; init; }
 
+    /// <summary>The W3C trace context of the request that caused the event; null unless that was traced and is recent.</summary>
+    public string? TraceParent { get; init; }
+
     /// <summary>The accounts that the event concerns.</summary>
     internal IEnumerable<AccountId> Accounts => Entry switch
     {

@@ -53,6 +53,6 @@ IResourceBuilder<ProjectResource> AddSilo(string name)
         .WithEnvironment("DOTNET_ENVIRONMENT", "Development")
         .WithEnvironment("StaffPassword", password)
 
-        // Aspire's own sampler would make a trace of each heartbeat.
-        .WithEnvironment("OTEL_TRACES_SAMPLER", "parentbased_always_off");
+        // Synod's sampler traces requests and their events. Aspire's would also trace each of Orleans' own requests to the store.
+        .WithEnvironment(context => { context.EnvironmentVariables.Remove("OTEL_TRACES_SAMPLER"); });
 }

@@ -674,6 +674,8 @@ class LedgerEvent:
     """The account, the transaction or the debit limit."""
     receipt: str | None = None
     """The receipt of the transaction. Set only in events sent to a webhook that asks for receipts. Omitted if there is none."""
+    traceparent: str | None = None
+    """The W3C trace context of the request that caused the event, if that was traced and is recent. Omitted if there is none."""
 
 
 @dataclass(kw_only=True, slots=True)

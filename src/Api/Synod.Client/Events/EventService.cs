@@ -127,7 +127,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
     {
         try
         {
-            await CallAsync(handler => handler.HandleAsync(subscription.Ledger, happened, stop));
+            await ClientTracing.DeliverAsync(
+                subscription.Handler, [happened], () => CallAsync(handler => handler.HandleAsync(subscription.Ledger, happened, stop)));
             return true;
         }
         catch (DBConcurrencyException)

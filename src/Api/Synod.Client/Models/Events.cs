@@ -29,6 +29,10 @@ public sealed record LedgerEvent(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Receipt { get; init; }
 
+    /// <summary>The W3C trace context of the request that caused the event, if that was traced and is recent.</summary>
+    [JsonPropertyName("traceparent"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TraceParent { get; init; }
+
     /// <summary>
     /// For an <see cref="ISynodEventHandler"/>, the position that this event follows: the one that the handler reported, or the cursor of
     /// its last event since then. Null for all other readers.

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization.Metadata;
 
@@ -16,19 +17,31 @@ internal abstract class ApiSender
     public abstract bool IsOutage(SynodException failure);
 
     /// <summary>Sends a request, and returns the first successful answer.</summary>
+    /// <param name="method">The client's method, which names the span.</param>
     /// <exception cref="SynodException">See the derived types.</exception>
-    public ConfiguredTaskAwaitable<ApiAnswer> SendAsync(ApiRequest request, CancellationToken cancellationToken) =>
-        SendWithRetriesAsync(request, cancellationToken).ConfigureAwait(ResumesInContext);
+    public ConfiguredTaskAwaitable<ApiAnswer> SendAsync(
+        ApiRequest request, CancellationToken cancellationToken, [CallerMemberName] string method = "")
+    {
+        var sending = ClientTracing.CreateCall(method, request) is { } span
+            ? SendInAsync(span, request, cancellationToken)
+            : SendWithRetriesAsync(request, cancellationToken);
+        return sending.ConfigureAwait(ResumesInContext);
+    }
 
     /// <summary>Sends a request, and reads the body of the answer.</summary>
     /// <exception cref="SynodException">See the derived types.</exception>
-    public ConfiguredTaskAwaitable<T> AskAsync<T>(ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+    public ConfiguredTaskAwaitable<T> AskAsync<T>(
+        ApiRequest request, JsonTypeInfo<T> type, CancellationToken cancellationToken, [CallerMemberName] string method = "")
         where T : class
     {
         return ReadAsync().ConfigureAwait(ResumesInContext);
 
-        async Task<T> ReadAsync() => (await SendAsync(request, cancellationToken)).Read(type);
+        async Task<T> ReadAsync() => (await SendAsync(request, cancellationToken, method)).Read(type);
     }
 
     protected abstract Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken);
+
+    // A method of its own, so that a call without a span allocates no closure.
+    private Task<ApiAnswer> SendInAsync(Activity span, ApiRequest request, CancellationToken cancellationToken) =>
+        ClientTracing.RunInAsync(span, () => SendWithRetriesAsync(request, cancellationToken));
 }

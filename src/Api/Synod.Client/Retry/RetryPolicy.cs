@@ -72,6 +72,7 @@ internal sealed class RetrySchedule(RetryPolicy policy, TimeProvider clock, Func
 
         await Task.Delay(delay, clock, cancellationToken);
         Attempts++;
+        ClientTracing.NoteRetry();
         return true;
     }
 }

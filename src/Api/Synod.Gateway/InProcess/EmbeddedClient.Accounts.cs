@@ -10,6 +10,7 @@ internal sealed partial class EmbeddedClient
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(account));
         return RunWithRetriesAsync(
+            ledger,
             async call =>
             {
                 var done = ProblemMapper.Done(await call.SubmitAsync("open-accounts", ledger, account));
@@ -36,6 +37,7 @@ internal sealed partial class EmbeddedClient
         {
             var command = change with { Revision = revision };
             return RunWithRetriesAsync(
+                ledger,
                 async call => await call.ReadBackAsync(ledger, change.Id, await call.SubmitAsync("change-account", ledger, command)),
                 cancellationToken);
         }
@@ -43,6 +45,7 @@ internal sealed partial class EmbeddedClient
 
     public Task<AccountDetails> ReadAccountAsync(
         LedgerName ledger, AccountId id, ReadPoint? at, bool local, CancellationToken cancellationToken) => RunWithRetriesAsync(
+            ledger,
             async call => ResponseMapper.Of(
                 await call.RunAsync(ledger, new FindAccount(id, at is null ? null : new AsOf(at.Height, at.Time), ConsistencyOf(local)))
                 ?? throw ClientExceptions.Of(NotFoundProblems.Account(ledger, id))),
@@ -52,7 +55,7 @@ internal sealed partial class EmbeddedClient
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(change));
         return RunWithRetriesAsync(
-            CallKind.Ordinary, isAtMostOnce: !change.EndsNow, call => call.ChangeGrantAsync(ledger, change), cancellationToken);
+            ledger, CallKind.Ordinary, isAtMostOnce: !change.EndsNow, call => call.ChangeGrantAsync(ledger, change), cancellationToken);
     }
 
     private static ReadConsistency ConsistencyOf(bool local) => local ? ReadConsistency.Local : ReadConsistency.Strong;

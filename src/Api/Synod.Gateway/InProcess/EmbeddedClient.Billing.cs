@@ -10,7 +10,9 @@ internal sealed partial class EmbeddedClient
     {
         ClientExceptions.ThrowIfMalformed(settlement.Problem());
         return RunWithRetriesAsync(
+            ledger,
             CallKind.Urgent,
+            isAtMostOnce: false,
             async call =>
             {
                 var (id, result) = await call.RunAsync(new SettleOrder(ledger, settlement));
@@ -26,6 +28,7 @@ internal sealed partial class EmbeddedClient
     {
         ClientExceptions.ThrowIfMalformed(correction.Problem());
         return RunWithRetriesAsync<IReadOnlyList<ItemResult>>(
+            ledger,
             CallKind.Ordinary,
             isAtMostOnce: !preview && correction.Revision is null,
             async call =>

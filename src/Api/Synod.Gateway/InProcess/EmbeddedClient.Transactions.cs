@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Runtime.CompilerServices;
 using Synod.Client;
 using Synod.Gateway;
 
@@ -19,7 +20,7 @@ internal sealed partial class EmbeddedClient
     {
         var areTogether = atomic || preview;
         return RepeatedBatch.SubmitAsync(
-            commands, items => RunWithRetriesAsync(call => RunAsync(call, items), cancellationToken), options.BeginRetries,
+            commands, items => RunWithRetriesAsync(ledger, call => RunAsync(call, items), cancellationToken), options.BeginRetries,
             cancellationToken, areTogether);
 
         async Task<IReadOnlyList<ItemResult>> RunAsync(LedgerCall call, IReadOnlyList<Command> items)
@@ -38,6 +39,7 @@ internal sealed partial class EmbeddedClient
 
     public Task<TransactionDetails> ReadTransactionAsync(
         LedgerName ledger, TransactionId id, bool local, CancellationToken cancellationToken) => RunWithRetriesAsync(
+            ledger,
             async call => ResponseMapper.Of(
                 await call.RunAsync(ledger, new FindTransaction(id, ConsistencyOf(local)))
                 ?? throw ClientExceptions.Of(NotFoundProblems.Transaction(ledger, id))),
@@ -56,11 +58,13 @@ internal sealed partial class EmbeddedClient
     }
 
     public Task<Written<TransactionDetails>> WriteAsync(
-        LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken)
+        LedgerName ledger, Command command, TransactionId id, CancellationToken cancellationToken, [CallerMemberName] string method = "")
     {
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(command));
         return RunWithRetriesAsync(
+            ledger,
             command is PostPending or CapturePending or VoidPending ? CallKind.Urgent : CallKind.Ordinary,
+            isAtMostOnce: false,
             async call =>
             {
                 var done = ProblemMapper.Done(command is SubmitTransaction submit
@@ -74,7 +78,8 @@ internal sealed partial class EmbeddedClient
 
                 return new Written<TransactionDetails>(!done.IsRepeat, ResponseMapper.Of(view));
             },
-            cancellationToken);
+            cancellationToken,
+            method);
     }
 
     // Shards execute columns fastest. They are made of bulk bytes here, which lack some options.
@@ -95,7 +100,7 @@ internal sealed partial class EmbeddedClient
                 var isSound = problems is null || Array.TrueForAll(problems, problem => problem is null);
                 var sound = isSound ? asked : [.. asked.Where((_, i) => problems![i] is null)];
                 IReadOnlyList<CommandResult> results = sound.Count == 0 ? [] : await RunWithRetriesAsync(
-                    call => call.RunAsync(new SubmitCommands(Kind, ledger, prepare(sound))), cancellationToken);
+                    ledger, call => call.RunAsync(new SubmitCommands(Kind, ledger, prepare(sound))), cancellationToken);
                 if (problems is null)
                 {
                     return new BatchResults(results, i => idOf(asked, i));

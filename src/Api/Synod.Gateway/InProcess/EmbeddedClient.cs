@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Synod.Client;
 using Synod.Gateway;
 
@@ -44,6 +46,7 @@ internal sealed partial class EmbeddedClient(
         ClientExceptions.ThrowIfMalformed(CommandSyntax.Problem(ledger)
             ?? (LedgerCalendar.TryFindName(ledger.TimeZone, out _) ? null : $"Unknown time zone '{ledger.TimeZone}'. Use an IANA name."));
         return RunWithRetriesAsync(
+            ledger.Name,
             async call =>
             {
                 var creation = await call.RunAsync(new CreateAndOpenLedger(ledger));
@@ -64,15 +67,27 @@ internal sealed partial class EmbeddedClient(
         }
     }
 
+    private Task<T> RunWithRetriesAsync<T>(
+        LedgerName ledger, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken, [CallerMemberName] string method = "") =>
+        RunWithRetriesAsync(ledger, CallKind.Ordinary, isAtMostOnce: false, attempt, cancellationToken, method);
+
+    /// <summary>Runs a direct call with all its attempts, in one span if it is traced.</summary>
+    private Task<T> RunWithRetriesAsync<T>(
+        LedgerName ledger, CallKind kind, bool isAtMostOnce, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken,
+        [CallerMemberName] string method = "") => ClientTracing.CreateCall(method, ledger) is { } span
+            ? RetryInAsync(span, kind, isAtMostOnce, attempt, cancellationToken)
+            : RetryAsync(kind, isAtMostOnce, attempt, cancellationToken);
+
+    // A method of its own, so that a call without a span allocates no closure.
+    private Task<T> RetryInAsync<T>(
+        Activity span, CallKind kind, bool isAtMostOnce, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
+        ClientTracing.RunInAsync(span, () => RetryAsync(kind, isAtMostOnce, attempt, cancellationToken));
+
     /// <summary>Repeats an attempt until it has a result, within the bounds of the <see cref="RetryPolicy"/>.</summary>
-    private Task<T> RunWithRetriesAsync<T>(Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
-        RunWithRetriesAsync(CallKind.Ordinary, attempt, cancellationToken);
-
-    private Task<T> RunWithRetriesAsync<T>(CallKind kind, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken) =>
-        RunWithRetriesAsync(kind, isAtMostOnce: false, attempt, cancellationToken);
-
-    // With isAtMostOnce, an attempt that may have been applied is the last, since a repeat could undo another caller's change.
-    private async Task<T> RunWithRetriesAsync<T>(
+    /// <param name="isAtMostOnce">
+    /// True if an attempt that may have been applied is the last, since a repeat could undo another caller's change.
+    /// </param>
+    private async Task<T> RetryAsync<T>(
         CallKind kind, bool isAtMostOnce, Func<DirectCall, Task<T>> attempt, CancellationToken cancellationToken)
     {
         // A call may start work that other callers wait for, such as a group of payments. That must not depend on this caller's thread.
@@ -150,7 +165,7 @@ internal sealed partial class EmbeddedClient(
         public override bool IsOutage(SynodException failure) => ClientExceptions.IsPassing(failure);
 
         protected override Task<ApiAnswer> SendWithRetriesAsync(ApiRequest request, CancellationToken cancellationToken) =>
-            client.RunWithRetriesAsync(
+            client.RetryAsync(
                 ApiPath.KindOf(request.Method.Method, request.Path),
                 request.IsAtMostOnce,
                 call => routes.SendAsync(request, call.Ledgers, cancellationToken),

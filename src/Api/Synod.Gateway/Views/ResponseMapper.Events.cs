@@ -20,7 +20,10 @@ internal static partial class ResponseMapper
     /// <summary>An event with the cursor for continuing after it.</summary>
     public static Client.LedgerEvent Of(Runtime.LedgerEvent happened, LedgerName ledger, LedgerStamp stamp, string cursor) => new(
         "1.0", stamp.IdOf(happened), $"/v1/ledgers/{ledger}",
-        TypeOf(happened.Kind), SubjectOf(happened), happened.Place.Timestamp, "application/json", cursor, DataOf(happened));
+        TypeOf(happened.Kind), SubjectOf(happened), happened.Place.Timestamp, "application/json", cursor, DataOf(happened))
+    {
+        TraceParent = happened.TraceParent,
+    };
 
     /// <summary>The account, or the transaction, that an event is about.</summary>
     public static string SubjectOf(Runtime.LedgerEvent happened) => happened.Entry switch
@@ -54,7 +57,7 @@ internal static partial class ResponseMapper
             Sides = [.. sides.Where(side => mayRead(side.Account))],
         };
         var balances = happened.Data.Balances?.Where(balance => mayRead(balance.Account)).ToArray();
-        return happened with { Data = new EventData(Transaction: shown) { Balances = balances } };
+        return happened with { Data = new EventData(Transaction: shown) { Balances = balances }, TraceParent = null };
     }
 
     public static WebhookDetails Of(WebhookState state, LedgerName ledger, LedgerStamp stamp)

@@ -25,6 +25,7 @@ public static class TelemetryExport
 
     private const string Requests = "Microsoft.AspNetCore";
     private const string OutgoingRequests = "System.Net.Http";
+    private const string ClientCalls = "Synod.Client";
 
     // Calls of the application's grains, not those of Orleans itself.
     private const string Grains = "Microsoft.Orleans.Application";
@@ -68,7 +69,7 @@ public static class TelemetryExport
 
     private static void Trace(TracerProviderBuilder traces, bool hasSampler) =>
         (hasSampler ? traces : traces.SetSampler(new ParentBasedSampler(new RequestSampler(TimeProvider.System))))
-        .AddSource(Requests, OutgoingRequests, GatewayTelemetry.Name, ShardTracing.Name, Grains)
+        .AddSource(Requests, OutgoingRequests, ClientCalls, GatewayTelemetry.Name, ShardTracing.Name, Grains)
         .AddProcessor(new BackgroundFilter());
 
     // The sampler of OTEL_TRACES_SAMPLER may ignore a span's parent, as Aspire's does.
@@ -79,8 +80,9 @@ public static class TelemetryExport
 }
 
 /// <summary>
-/// Samples the traces that begin with a request to this host. A silo's own work, such as looking for new blocks many times a second, is not
-/// traced. The rate is limited: an exporter that cannot keep up would otherwise lose parts of all traces.
+/// Samples the traces that begin with a request to this host, or with the delivery of an event whose request was traced. A silo's own work,
+/// such as reading the list of silos, is not traced. The rate is limited: an exporter that cannot keep up would otherwise lose parts of
+/// all traces.
 /// </summary>
 internal sealed class RequestSampler(TimeProvider time) : Sampler
 {
@@ -94,8 +96,12 @@ internal sealed class RequestSampler(TimeProvider time) : Sampler
     private int _taken;
 
     /// <inheritdoc/>
-    public override SamplingResult ShouldSample(in SamplingParameters samplingParameters) => new(
-        samplingParameters.Kind == ActivityKind.Server && TryTake() ? SamplingDecision.RecordAndSample : SamplingDecision.Drop);
+    public override SamplingResult ShouldSample(in SamplingParameters samplingParameters)
+    {
+        var isWanted = samplingParameters.Kind == ActivityKind.Server
+            || (samplingParameters.Kind == ActivityKind.Consumer && samplingParameters.Links?.Any() == true);
+        return new(isWanted && TryTake() ? SamplingDecision.RecordAndSample : SamplingDecision.Drop);
+    }
 
     private bool TryTake()
     {

@@ -13,7 +13,7 @@ internal record struct BalanceChangeSurrogate(AccountId Account, Asset Asset, by
 [GenerateSerializer, Immutable, Alias("synod.LedgerEvent")]
 internal record struct LedgerEventSurrogate(
     EntryPlace Place, Entry Entry, TransactionEntry? Creation, Metadata? Metadata, Reference? OriginalReference, Asset[]? Assets,
-    BalanceChange[]? Balances, uint Timeline, Transfer[]? Rest, AccountId[]? DroppedAccounts);
+    BalanceChange[]? Balances, uint Timeline, Transfer[]? Rest, AccountId[]? DroppedAccounts, string? TraceParent);
 
 [GenerateSerializer, Immutable, Alias("synod.EventPage")]
 internal record struct EventPageSurrogate(ulong[] From, LedgerEvent[] Events, ulong[] Next);

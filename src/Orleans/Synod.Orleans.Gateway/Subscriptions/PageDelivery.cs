@@ -47,7 +47,8 @@ internal sealed class PageDelivery(
                 var batch = events[_delivered..(_delivered + Math.Min(BatchSize, EventsLeft))];
                 try
                 {
-                    await CallAsync(subscribers.Find(grains, key), batch).WaitAsync(stop);
+                    await ClientTracing.DeliverAsync(subscribers.Interface, batch, () => CallAsync(subscribers.Find(grains, key), batch))
+                        .WaitAsync(stop);
                 }
                 catch (Exception e) when (!stop.IsCancellationRequested)
                 {

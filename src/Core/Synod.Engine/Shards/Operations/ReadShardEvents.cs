@@ -156,9 +156,11 @@ internal sealed record ReadShardEvents(
         foreach (var found in entries.OrderBy(found => found.Transaction is { } id ? places![id].Creation : found.Index))
         {
             var at = found.Block.Place(shard.Key.Number, found.Index);
+            var trace = BlockTraces.OfProcess.Find(found.Block.Row.Hash, found.Index);
             if (found.Transaction is not { } id)
             {
-                events.Add(new LedgerEvent(at, found.Entry, found.Entry as TransactionEntry, found.Block.MetadataOf(found.Index)));
+                var own = found.Block.MetadataOf(found.Index);
+                events.Add(new LedgerEvent(at, found.Entry, found.Entry as TransactionEntry, own) { TraceParent = trace });
                 continue;
             }
 
@@ -167,7 +169,7 @@ internal sealed record ReadShardEvents(
             var metadata = found.Entry is MetadataChanged
                 ? found.Block.MetadataOf(found.Index)
                 : await shard.MetadataOfAsync(await shard.AsItWasAsync(place, found.Index, cancellationToken), cancellationToken);
-            events.Add(new LedgerEvent(at, found.Entry, creation, metadata));
+            events.Add(new LedgerEvent(at, found.Entry, creation, metadata) { TraceParent = trace });
         }
 
         return events.OrderBy(happened => happened.Place.Index);

@@ -298,6 +298,7 @@ internal sealed partial class PaxosRole
         }
 
         await _proposer.ProposeAsync(await pending.SealAsync(), cancellationToken);
+        pending.RememberTraces();
         ShardMetrics.CountBlock(pending.Count, _ports.Time.GetElapsedTime(start));
     }
 
