@@ -4,7 +4,7 @@ using Synod.Client;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Registers the HTTP client and its health check with dependency injection.</summary>
+/// <summary>Registers HTTP clients and their health checks with dependency injection.</summary>
 public static class SynodClientServices
 {
     // The type is matched by name, so that applications need not depend on its package.
@@ -21,35 +21,27 @@ public static class SynodClientServices
         this IServiceCollection services, string address = "http://127.0.0.1:5080", SynodClientOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(services);
-        var servers = Array.ConvertAll(
-            (address ?? "").Split(',', StringSplitOptions.TrimEntries),
-            one => Uri.TryCreate(one, UriKind.Absolute, out var server) && ServiceAddresses.IsOfService(server)
-                ? server
-                : throw new ArgumentException(
-                    $"The service's address must be a URL such as http://127.0.0.1:5080, not '{one}'.", nameof(address)));
+        var connection = new HttpConnection(address, options);
+        return AddClient(services, key: null, () => connection);
+    }
 
-        // Each injection gets a new client. The clients share the address in use, so that only the first waits for a hung node, and
-        // the limit of calls in flight.
-        var shared = (options?.Addresses is { Count: > 0 } given ? given : servers.Length > 1 ? servers : null) is { } several
-            ? new ServiceAddresses(several)
-            : null;
-        var limiter = SynodClient.CreateLimiter(options);
-        services.AddTransient<ISynodClient>(provider => provider.GetRequiredService<SynodClient>());
-
-        // After all other configuration, since the application may replace the primary handler.
-        services.PostConfigure<HttpClientFactoryOptions>(
-            nameof(SynodClient), factory => factory.HttpMessageHandlerBuilderActions.Add(made => StopRedirects(made.PrimaryHandler)));
-        return services
-            .AddHttpClient(nameof(SynodClient), http =>
-            {
-                // The client has its own timeouts. HttpClient's would silently cut a long answer off.
-                http.BaseAddress = servers[0];
-                http.Timeout = Timeout.InfiniteTimeSpan;
-            })
-            .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers))
-            .AddTypedClient((http, provider) => new SynodClient(
-                HttpTransport.Of(http, options), options, shared ?? ServiceAddresses.Of(http, options), limiter,
-                ClientDeclarations.Of(provider)));
+    /// <summary>
+    /// Adds a client of a further service, to be injected as <c>[FromKeyedServices(key)] ISynodClient</c>. It has its own HTTP client and
+    /// its own limit of calls. Declarations and event handlers use it if their <c>ClientKey</c> is this key.
+    /// </summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="key">The key of the client among the services, which is not an API key.</param>
+    /// <param name="address">The service's address, or several separated by commas.</param>
+    /// <param name="options">The client's options; null for the defaults.</param>
+    /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
+    /// <exception cref="ArgumentException">The key is empty, the address is not a URL, or the limit of calls is below 1.</exception>
+    public static IHttpClientBuilder AddKeyedSynodClient(
+        this IServiceCollection services, string key, string address, SynodClientOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrWhiteSpace(key);
+        var connection = new HttpConnection(address, options);
+        return AddClient(services, key, () => connection);
     }
 
     /// <summary>Adds a health check of the application's <see cref="ISynodClient"/>, whether its ledgers are remote or embedded.</summary>
@@ -59,7 +51,60 @@ public static class SynodClientServices
     /// <param name="tags">Tags to select it by.</param>
     public static IHealthChecksBuilder AddSynod(
         this IHealthChecksBuilder checks, string name = "synod", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null) =>
-        checks.AddCheck<HealthCheck>(name, failureStatus, tags ?? []);
+        AddCheck(checks, key: null, name, failureStatus, tags);
+
+    /// <summary>Adds a health check of a keyed <see cref="ISynodClient"/>.</summary>
+    /// <param name="checks">The application's health checks.</param>
+    /// <param name="key">The client's key.</param>
+    /// <param name="name">The check's name; null for <c>synod:KEY</c>.</param>
+    /// <param name="failureStatus">The status that it reports if the service is not ready; null for unhealthy.</param>
+    /// <param name="tags">Tags to select it by.</param>
+    /// <exception cref="ArgumentException">The key is empty.</exception>
+    public static IHealthChecksBuilder AddKeyedSynod(
+        this IHealthChecksBuilder checks, string key, string? name = null, HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(key);
+        return AddCheck(checks, key, name ?? $"synod:{key}", failureStatus, tags);
+    }
+
+    /// <param name="key">The client's key; null for none.</param>
+    /// <param name="connection">Returns the same connection for each client. It is first called when one is injected.</param>
+    internal static IHttpClientBuilder AddClient(IServiceCollection services, string? key, Func<HttpConnection> connection)
+    {
+        var name = key is null ? nameof(SynodClient) : $"{nameof(SynodClient)}:{key}";
+        if (key is null)
+        {
+            services.AddTransient(CreateClient);
+            services.AddTransient<ISynodClient>(provider => provider.GetRequiredService<SynodClient>());
+        }
+        else
+        {
+            services.AddKeyedTransient<ISynodClient>(key, (provider, _) => CreateClient(provider));
+        }
+
+        // After all other configuration, since the application may replace the primary handler.
+        services.PostConfigure<HttpClientFactoryOptions>(
+            name, factory => factory.HttpMessageHandlerBuilderActions.Add(made => StopRedirects(made.PrimaryHandler)));
+        return services
+            .AddHttpClient(name, http =>
+            {
+                // The client has its own timeouts. HttpClient's would silently cut a long answer off.
+                http.BaseAddress = connection().BaseAddress;
+                http.Timeout = Timeout.InfiniteTimeSpan;
+            })
+            .ConfigureAdditionalHttpMessageHandlers((handlers, _) => RemoveResilience(handlers));
+
+        SynodClient CreateClient(IServiceProvider provider) => connection().CreateClient(
+            provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), ClientDeclarations.Of(provider, key));
+    }
+
+    private static IHealthChecksBuilder AddCheck(
+        IHealthChecksBuilder checks, string? key, string name, HealthStatus? failureStatus, IEnumerable<string>? tags)
+    {
+        ArgumentNullException.ThrowIfNull(checks);
+        return checks.Add(new HealthCheckRegistration(name, provider => new HealthCheck(provider, key), failureStatus, tags));
+    }
 
     // A redirect drops the access key, and may turn a write into a read.
     private static void StopRedirects(HttpMessageHandler primary)
@@ -85,11 +130,16 @@ public static class SynodClientServices
     }
 
     /// <summary>Healthy while the ledgers answer; otherwise it says why they do not.</summary>
-    private sealed class HealthCheck(ISynodClient client) : IHealthCheck
+    private sealed class HealthCheck(IServiceProvider services, string? key) : IHealthCheck
     {
-        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken) =>
-            await client.WhyNotReadyAsync(cancellationToken) is { } why
+        public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken)
+        {
+            BackgroundTrace.Begin();
+
+            // Resolved here, because an exception of a check's constructor would fail the whole report.
+            return await KeyedClients.RequireClient(services, key).WhyNotReadyAsync(cancellationToken) is { } why
                 ? new HealthCheckResult(context.Registration.FailureStatus, why)
                 : HealthCheckResult.Healthy();
+        }
     }
 }

@@ -23,7 +23,7 @@ public static class SynodTestServices
         services.RemoveAll<ILedgerHost>().RemoveAll<ISynodClient>();
         if (ledger is null)
         {
-            services.AddSingleton<ILedgerHost>(provider => new SynodTestLedger(provider.GetService<TimeProvider>() ?? TimeProvider.System));
+            services.AddSingleton<ILedgerHost>(provider => CreateLedger(provider));
         }
         else
         {
@@ -34,4 +34,24 @@ public static class SynodTestServices
         return services.AddSingleton(provider =>
             ((SynodTestLedger)provider.GetRequiredService<ILedgerHost>()).ClientWith(ClientDeclarations.Of(provider)));
     }
+
+    /// <summary>Makes a test ledger the keyed <see cref="ISynodClient"/>, in place of the one of <c>AddKeyedSynodClient</c>.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="key">The client's key.</param>
+    /// <param name="ledger">
+    /// A ledger that the test keeps and disposes of; null for a new one on the services' <see cref="TimeProvider"/>, which ends with them.
+    /// </param>
+    /// <exception cref="ArgumentException">The key is empty.</exception>
+    public static IServiceCollection AddKeyedSynodTestLedger(this IServiceCollection services, string key, SynodTestLedger? ledger = null)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrWhiteSpace(key);
+        services.RemoveAllKeyed<ISynodClient>(key);
+        services.AddKeyedSingleton<SynodTestLedger>(key, (provider, _) => CreateLedger(provider));
+        return services.AddKeyedSingleton<ISynodClient>(key, (provider, _) =>
+            (ledger ?? provider.GetRequiredKeyedService<SynodTestLedger>(key)).ClientWith(ClientDeclarations.Of(provider, key)));
+    }
+
+    private static SynodTestLedger CreateLedger(IServiceProvider services) =>
+        new(services.GetService<TimeProvider>() ?? TimeProvider.System);
 }

@@ -143,7 +143,8 @@ public static class SynodSubscriptionExtensions
             if (services.GetService<ISynodClient>() is not SynodClient { IsEmbedded: false })
             {
                 throw new OrleansConfigurationException(
-                    $"The subscription '{subscription.Key}' needs the ISynodClient of AddSynodClient. Call that, and do not replace it.");
+                    $"The subscription '{subscription.Key}' needs the ISynodClient of AddSynodClient. Call that, and do not replace it. "
+                    + "A keyed client does not count: for its events, use AddSynodEvents with a ClientKey.");
             }
         }
     }

@@ -1,5 +1,3 @@
-using Microsoft.Extensions.DependencyInjection;
-
 namespace Synod.Client;
 
 /// <summary>What an application's declarations add to the calls of its client.</summary>
@@ -10,16 +8,18 @@ internal sealed class ClientDeclarations(PrefixDeclarations prefixes, AwaitDecla
 {
     public PrefixDeclarations Prefixes => prefixes;
 
-    /// <summary>The declarations of an application; null if it has none.</summary>
-    public static ClientDeclarations? Of(IServiceProvider services)
+    /// <summary>The declarations for one of an application's clients; null if it has none.</summary>
+    /// <param name="key">The client's key; null for none.</param>
+    public static ClientDeclarations? Of(IServiceProvider services, string? key = null)
     {
-        if (!LedgerDeclarations.AreIn(services))
+        if (!LedgerDeclarations.AreIn(services, key))
         {
             return null;
         }
 
         return new ClientDeclarations(
-            services.GetRequiredService<PrefixDeclarations>(), services.GetRequiredService<AwaitDeclarations>(), BuildTool.Of(services));
+            KeyedClients.Find<PrefixDeclarations>(services, key)!, KeyedClients.Find<AwaitDeclarations>(services, key)!,
+            BuildTool.Of(services));
     }
 
     /// <summary>Waits until the ledgers that are declared by name exist, but no longer than a call may take.</summary>

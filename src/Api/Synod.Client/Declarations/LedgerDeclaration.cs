@@ -37,6 +37,9 @@ public sealed record LedgerDeclaration(LedgerName Name)
     /// </summary>
     public IReadOnlyList<IReadOnlyList<ChartRule>> EarlierCharts { get; init; } = [];
 
+    /// <summary>The key of the client whose service has the ledger, as in <c>AddKeyedSynodClient</c>; null for no key.</summary>
+    public string? ClientKey { get; init; }
+
     internal CreateLedger Creation => new(Name, Shards) { TimeZone = TimeZone, Together = Together };
 
     /// <summary>A creation with the declared values in place of its defaults.</summary>

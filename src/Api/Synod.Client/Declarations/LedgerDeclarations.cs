@@ -20,15 +20,36 @@ internal sealed partial class LedgerDeclarations(
 
     private bool IsEmpty => !ledgers.Any();
 
-    /// <summary>True if an application declares a ledger, by name or with a prefix.</summary>
-    public static bool AreIn(IServiceProvider services) =>
-        services.GetService<LedgerDeclarations>() is { IsEmpty: false } || services.GetService<PrefixDeclarations>() is { IsEmpty: false };
+    /// <summary>True if an application declares a ledger for a client, by name or with a prefix.</summary>
+    /// <param name="key">The client's key; null for none.</param>
+    public static bool AreIn(IServiceProvider services, string? key) =>
+        KeyedClients.Find<LedgerDeclarations>(services, key) is { IsEmpty: false }
+        || KeyedClients.Find<PrefixDeclarations>(services, key) is { IsEmpty: false };
+
+    /// <summary>Adds a declaration, and the services that apply it.</summary>
+    /// <param name="key">The key of its client; null for none.</param>
+    public static IServiceCollection Add<T>(IServiceCollection services, string? key, T declaration)
+        where T : class
+    {
+        if (key is null)
+        {
+            AddTo(services);
+            return services.AddSingleton(declaration);
+        }
+
+        if (!services.Any(service => service.ServiceType == typeof(LedgerDeclarations) && key.Equals(service.ServiceKey)))
+        {
+            AddKeyedTo(services, key);
+        }
+
+        return services.AddKeyedSingleton<T>(key, declaration);
+    }
 
     public static void AddTo(IServiceCollection services)
     {
         services.AddLogging().TryAddSingleton<LedgerDeclarations>();
         services.TryAddSingleton<PrefixDeclarations>();
-        services.TryAddSingleton(ThroughClientOf);
+        services.TryAddSingleton(provider => ThroughClientOf(provider));
         services.TryAddEnumerable(StartStep);
     }
 
@@ -40,17 +61,16 @@ internal sealed partial class LedgerDeclarations(
     }
 
     /// <summary>Applies the declarations through the application's own client.</summary>
-    public static AwaitDeclarations ThroughClientOf(IServiceProvider services)
+    /// <param name="key">The client's key; null for none.</param>
+    public static AwaitDeclarations ThroughClientOf(IServiceProvider services, string? key = null)
     {
-        var declarations = services.GetRequiredService<LedgerDeclarations>();
+        var declarations = KeyedClients.Find<LedgerDeclarations>(services, key)!;
         return new SharedRun(async () =>
         {
-            if (AreIn(services))
+            if (AreIn(services, key))
             {
                 await using var scope = services.CreateAsyncScope();
-                var client = scope.ServiceProvider.GetService<ISynodClient>() ?? throw new InvalidOperationException(
-                    "DeclareSynodLedger needs an ISynodClient. Call AddSynodClient, or AddSynodLedger for an embedded ledger.");
-                await declarations.ApplyUntilStopAsync(client);
+                await declarations.ApplyUntilStopAsync(KeyedClients.RequireClient(scope.ServiceProvider, key));
             }
         }).WaitAsync;
     }
@@ -89,6 +109,20 @@ internal sealed partial class LedgerDeclarations(
                 }
             }
         }
+    }
+
+    // Each keyed client has its own instances, so that an embedded ledger, a silo or another client never gets its declarations.
+    private static void AddKeyedTo(IServiceCollection services, string key)
+    {
+        services.AddLogging();
+        services.AddKeyedSingleton<LedgerDeclarations>(key, (provider, _) => new LedgerDeclarations(
+            provider.GetKeyedServices<LedgerDeclaration>(key), LogOf(provider), provider.GetService<IHostApplicationLifetime>()));
+        services.AddKeyedSingleton<PrefixDeclarations>(key, (provider, _) => new PrefixDeclarations(
+            provider.GetKeyedServices<PrefixDeclaration>(key), provider.GetKeyedServices<LedgerDeclaration>(key), LogOf(provider)));
+        services.AddKeyedSingleton<AwaitDeclarations>(key, (provider, _) => ThroughClientOf(provider, key));
+        services.AddSingleton<IHostedService>(provider => new Start(provider) { ClientKey = key });
+
+        static ILogger<LedgerDeclarations> LogOf(IServiceProvider provider) => provider.GetRequiredService<ILogger<LedgerDeclarations>>();
     }
 
     private static bool IsPassing(SynodException e) => e
@@ -165,8 +199,11 @@ internal sealed partial class LedgerDeclarations(
 
     private sealed class Start(IServiceProvider services) : IHostedService
     {
-        public Task StartAsync(CancellationToken cancellationToken) =>
-            BuildTool.Of(services) is null ? services.GetRequiredService<AwaitDeclarations>()(cancellationToken) : Task.CompletedTask;
+        public string? ClientKey { get; init; }
+
+        public Task StartAsync(CancellationToken cancellationToken) => BuildTool.Of(services) is null
+            ? KeyedClients.Find<AwaitDeclarations>(services, ClientKey)!(cancellationToken)
+            : Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }

@@ -20,7 +20,7 @@ public static class SynodDeclarationServices
     /// <param name="services">The application's services.</param>
     /// <param name="ledger">The ledger.</param>
     /// <exception cref="ArgumentException">The ledger has no name, or a value or a rule is invalid.</exception>
-    /// <exception cref="InvalidOperationException">This ledger was declared before.</exception>
+    /// <exception cref="InvalidOperationException">This ledger was declared before for the same client.</exception>
     public static IServiceCollection DeclareSynodLedger(this IServiceCollection services, LedgerDeclaration ledger)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -35,15 +35,17 @@ public static class SynodDeclarationServices
             throw new ArgumentException($"The declaration of '{ledger.Name}' is invalid. {problem}", nameof(ledger));
         }
 
-        if (services.Any(service => service.ServiceType == typeof(LedgerDeclaration)
-            && (service.ImplementationInstance as LedgerDeclaration)?.Name == ledger.Name))
+        if (KeyedClients.InstancesIn<LedgerDeclaration>(services, ledger.ClientKey).Any(declared => declared.Name == ledger.Name))
         {
             throw new InvalidOperationException($"The ledger '{ledger.Name}' is already declared. Declare each ledger once.");
         }
 
-        LedgerDeclarations.AddTo(services);
-        services.TryAddTransient(ClientOfOnlyLedger);
-        return services.AddSingleton(ledger);
+        if (ledger.ClientKey is null)
+        {
+            services.TryAddTransient(ClientOfOnlyLedger);
+        }
+
+        return LedgerDeclarations.Add(services, ledger.ClientKey, ledger);
     }
 
     /// <summary>
@@ -60,7 +62,7 @@ public static class SynodDeclarationServices
     /// <param name="prefix">The beginning of the names, such as <c>tenant-</c>; empty for all ledgers.</param>
     /// <param name="ledgers">What each of them has. Its <see cref="LedgerDeclaration.Name"/> is not used.</param>
     /// <exception cref="ArgumentException">No name begins with the prefix, or a value or a rule is invalid.</exception>
-    /// <exception cref="InvalidOperationException">This prefix was declared before.</exception>
+    /// <exception cref="InvalidOperationException">This prefix was declared before for the same client.</exception>
     public static IServiceCollection DeclareSynodLedgers(this IServiceCollection services, string prefix, LedgerDeclaration ledgers)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -71,14 +73,12 @@ public static class SynodDeclarationServices
             throw new ArgumentException($"The declaration of the prefix '{prefix}' is invalid. {problem}", nameof(ledgers));
         }
 
-        if (services.Any(service => service.ServiceType == typeof(PrefixDeclaration)
-            && ((PrefixDeclaration)service.ImplementationInstance!).Prefix == prefix))
+        if (KeyedClients.InstancesIn<PrefixDeclaration>(services, ledgers.ClientKey).Any(declared => declared.Prefix == prefix))
         {
             throw new InvalidOperationException($"The prefix '{prefix}' is already declared. Declare each prefix once.");
         }
 
-        LedgerDeclarations.AddTo(services);
-        return services.AddSingleton(new PrefixDeclaration(prefix, ledgers));
+        return LedgerDeclarations.Add(services, ledgers.ClientKey, new PrefixDeclaration(prefix, ledgers));
     }
 
     // The container would give the last of several registrations, and payments would go to the wrong ledger.

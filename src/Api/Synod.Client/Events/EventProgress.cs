@@ -24,6 +24,9 @@ internal sealed class EventProgress(string name, LedgerName ledger, EventQuery q
 
     public bool IsShared => isShared;
 
+    /// <summary>The key of the client that reads its events; null for none.</summary>
+    public string? ClientKey { get; init; }
+
     /// <summary>All events up to this cursor are handled.</summary>
     public void Reach(string cursor)
     {

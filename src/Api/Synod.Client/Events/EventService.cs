@@ -84,7 +84,7 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
         _step = Step.Watching;
         await using var scope = services.CreateAsyncScope();
-        var client = scope.ServiceProvider.GetRequiredService<ISynodClient>();
+        var client = KeyedClients.RequireClient(scope.ServiceProvider, subscription.Options.ClientKey);
         if (isRetry && !_isLost && (_unfinished is null || _unfinished.PreviousCursor != position))
         {
             // No event may come for a long time, so the ledger is asked whether it is back.

@@ -17,7 +17,10 @@ internal sealed class EventSubscription(Type handler, LedgerName ledger, SynodEv
     public string Name => Progress.Name;
 
     public EventProgress Progress { get; } = new(
-        $"synod-events:{ledger}:{handler}", ledger, new() { Prefix = options.Prefix, Types = options.Types ?? [] }, isShared: false);
+        $"synod-events:{ledger}:{handler}", ledger, new() { Prefix = options.Prefix, Types = options.Types ?? [] }, isShared: false)
+    {
+        ClientKey = options.ClientKey,
+    };
 
     public void Report(HealthStatus status, string problem, Exception cause) => _failure = new Failure(status, problem, cause);
 

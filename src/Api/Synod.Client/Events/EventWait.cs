@@ -116,7 +116,7 @@ internal static class EventWait
         public async Task<bool> IsAtEndAsync(string? cursor, CancellationToken cancellationToken)
         {
             await using var scope = Host.CreateAsyncScope();
-            var client = scope.ServiceProvider.GetRequiredService<ISynodClient>();
+            var client = KeyedClients.RequireClient(scope.ServiceProvider, Progress.ClientKey);
             var pages = client as IEventPages ?? throw new NotSupportedException(
                 "Waiting for subscriptions needs Synod's own ISynodClient, and the application has replaced or wrapped it.");
             try

@@ -42,4 +42,7 @@ public sealed record SynodEventOptions
 
     /// <summary>The tags of the handler's health check, to select it by.</summary>
     public IReadOnlyList<string> HealthTags { get; init; } = [];
+
+    /// <summary>The key of the client that reads the events, as in <c>AddKeyedSynodClient</c>; null for no key.</summary>
+    public string? ClientKey { get; init; }
 }

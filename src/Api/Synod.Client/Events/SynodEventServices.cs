@@ -35,12 +35,13 @@ public static class SynodEventServices
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.FirstDelay, options.MaxDelay);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.MaxDelay, TimeSpan.FromHours(1));
         var subscription = new EventSubscription(typeof(THandler), ledger, options);
-        if (services.Any(service => service.ServiceType == typeof(EventSubscription)
-            && ((EventSubscription)service.ImplementationInstance!).Name == subscription.Name))
+        if (KeyedClients.InstancesIn<EventSubscription>(services, key: null).Any(added => added.Name == subscription.Name))
         {
+            // Also for another client: the handler gets only the ledger's name, so it would keep one position for both.
             throw new InvalidOperationException(
                 $"{typeof(THandler).Name} is already registered for the events of '{ledger}'. "
-                + "Register a handler only once for each ledger.");
+                + "Register a handler only once for each ledger. For the ledger of this name behind another ClientKey, derive a second "
+                + "handler with a position of its own.");
         }
 
         services.AddLogging().AddSingleton(subscription).AddSingleton(subscription.Progress).TryAddScoped<THandler>();
