@@ -12,8 +12,8 @@ internal static class KeyedClients
     /// <exception cref="InvalidOperationException">The application has no such client.</exception>
     public static ISynodClient RequireClient(IServiceProvider services, string? key) =>
         Find<ISynodClient>(services, key) ?? throw new InvalidOperationException(key is null
-            ? "The application has no ISynodClient without a key. Call AddSynodClient, or AddSynodLedger for an embedded ledger. "
-                + "To use a keyed client, give its key as ClientKey."
+            ? "Synod needs an ISynodClient, and the application has none without a key. Call AddSynodClient, or AddSynodLedger for an "
+                + "embedded ledger. To use a keyed client, give its key as ClientKey."
             : $"The application has no ISynodClient with the key '{key}'. Call AddKeyedSynodClient with that key.");
 
     /// <summary>The instances of a type that were registered for a client.</summary>

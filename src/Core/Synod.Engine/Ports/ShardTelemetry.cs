@@ -18,8 +18,8 @@ public static class ShardTracing
 
     private static readonly ActivitySource Source = new(Name);
 
-    /// <summary>The caller's current activity; null if tracing is off.</summary>
-    internal static Activity? Caller => Source.HasListeners() ? Activity.Current : null;
+    /// <summary>The caller's current activity; null if tracing is off, and for background work.</summary>
+    internal static Activity? Caller => Source.HasListeners() && !BackgroundTrace.Contains(Activity.Current) ? Activity.Current : null;
 
     /// <summary>Makes the rest of the calling method background work, which belongs to no trace. That method must be async.</summary>
     public static void BeginBackground()
