@@ -35,10 +35,13 @@ public class StructureTests
         ["Synod.Testing"] = ["Synod.Gateway", "Synod.Hosting"],
         ["Synod.AppHosting"] = [],
         ["Synod.Extensions.AI"] = ["Synod.Client"],
+        ["Synod.Aspire"] = ["Synod.Client"],
         ["Synod.Server"] = ["Synod.Import", "Synod.Server.Shared", "Synod.Storage.AzureTables", "Synod.Storage.Postgres"],
         ["Synod.Silo"] = ["Synod.Import", "Synod.Orleans.Host"],
         ["Synod.Cli"] = ["Synod.Server", "Synod.Silo"],
     };
+
+    private const string AspireIntegration = "src/Apps/Synod.Aspire/Synod.Aspire.csproj";
 
     // From the bottom up. The programs are directly in src.
     private static readonly string[] Folders = ["src/Core", "src/Storage", "src/Api", "src/Orleans", "src/Apps", "src"];
@@ -136,7 +139,8 @@ public class StructureTests
                 "Aspire.Hosting", "BouncyCastle.Cryptography", "MediatR", "Microsoft.Data.Sqlite", "Nerdbank.MessagePack", "NodaTime",
                 "Npgsql",
             ],
-            PackagesBroughtBy(libraries));
+            PackagesBroughtBy(libraries.Except([AspireIntegration])));
+        Assert.Equal(["OpenTelemetry.Extensions.Hosting"], PackagesBroughtBy([AspireIntegration]));
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public static class SynodClientServices
             provider.GetRequiredService<IHttpClientFactory>().CreateClient(name), ClientDeclarations.Of(provider, key));
     }
 
-    private static IHealthChecksBuilder AddCheck(
+    internal static IHealthChecksBuilder AddCheck(
         IHealthChecksBuilder checks, string? key, string name, HealthStatus? failureStatus, IEnumerable<string>? tags)
     {
         ArgumentNullException.ThrowIfNull(checks);
