@@ -21,4 +21,16 @@ public class RequestSamplerTests
             sampler.ShouldSample(new SamplingParameters(default, ActivityTraceId.CreateRandom(), "span", kind)).Decision
                 == SamplingDecision.RecordAndSample);
     }
+
+    [Theory]
+    [InlineData(false, SamplingDecision.Drop)]
+    [InlineData(true, SamplingDecision.RecordAndSample)]
+    public void A_delivery_is_traced_if_its_cause_was(bool hasLink, SamplingDecision expected)
+    {
+        var cause = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
+        ActivityLink[] links = hasLink ? [new ActivityLink(cause)] : [];
+        var delivery = new SamplingParameters(default, ActivityTraceId.CreateRandom(), "span", ActivityKind.Consumer, links: links);
+
+        Assert.Equal(expected, new RequestSampler(new FakeTimeProvider()).ShouldSample(delivery).Decision);
+    }
 }
