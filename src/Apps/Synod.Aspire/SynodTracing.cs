@@ -19,6 +19,13 @@ public static class SynodTracing
 
     private sealed class BackgroundFilter : BaseProcessor<Activity>
     {
-        public override void OnStart(Activity data) => BackgroundTrace.Filter(data);
+        public override void OnStart(Activity data)
+        {
+            // Otherwise any client of the application could hide its requests, by sending the trace state of background work.
+            if (data.Kind != ActivityKind.Server)
+            {
+                BackgroundTrace.Filter(data);
+            }
+        }
     }
 }

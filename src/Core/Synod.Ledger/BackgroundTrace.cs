@@ -23,24 +23,26 @@ public static class BackgroundTrace
         root.SetIdFormat(ActivityIdFormat.W3C).Start();
     }
 
-    /// <summary>True if a span belongs to background work.</summary>
-    public static bool Contains(Activity? span) => span?.TraceStateString == State;
+    /// <summary>True if a span belongs to background work. Any caller can send the trace state, so a recorded span never does.</summary>
+    public static bool Contains(Activity? span) => span is { Recorded: false, TraceStateString: State };
 
-    /// <summary>Keeps a span from being exported if it belongs to background work. Call it when the span starts.</summary>
-    public static void Filter(Activity span)
+    /// <summary>
+    /// Keeps a span of background work from being exported, and its descendants too. A span with a recorded parent stays, so that no trace
+    /// has a gap. Call it when the span starts.
+    /// </summary>
+    /// <param name="isInternal">True for a span that must never begin a trace, even without the trace state.</param>
+    public static void Filter(Activity span, bool isInternal = false)
     {
-        if (Contains(span))
+        ArgumentNullException.ThrowIfNull(span);
+        if ((isInternal || span.TraceStateString == State) && !HasRecordedParent(span))
         {
-            Drop(span);
+            span.IsAllDataRequested = false;
+            span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
+            span.TraceStateString = State;
         }
     }
 
-    /// <summary>Keeps a span from being exported, and makes its descendants background work. Call it when the span starts.</summary>
-    public static void Drop(Activity span)
-    {
-        ArgumentNullException.ThrowIfNull(span);
-        span.IsAllDataRequested = false;
-        span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
-        span.TraceStateString = State;
-    }
+    // A span that was given its parent's context, as a remote call's is, has only that parent's id.
+    private static bool HasRecordedParent(Activity span) => span.Parent?.Recorded
+        ?? (ActivityContext.TryParse(span.ParentId, null, out var parent) && parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded));
 }

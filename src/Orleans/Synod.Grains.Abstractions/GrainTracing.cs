@@ -56,12 +56,9 @@ internal static class GrainTracing
 
     private static void DropIfBackground(Activity span)
     {
-        if (span.IsAllDataRequested && (BackgroundTrace.Contains(span) || (IsInternal(span.OperationName) && !HasRecordedParent(span))))
+        if (span.IsAllDataRequested)
         {
-            BackgroundTrace.Drop(span);
+            BackgroundTrace.Filter(span, IsInternal(span.OperationName));
         }
     }
-
-    private static bool HasRecordedParent(Activity span) => span.Parent?.Recorded
-        ?? (ActivityContext.TryParse(span.ParentId, null, out var remote) && remote.TraceFlags.HasFlag(ActivityTraceFlags.Recorded));
 }

@@ -96,6 +96,31 @@ public sealed class ExampleTests
         Assert.Equal(!disablesTracing, exported.All.Any(span => span.OperationName == "Synod events for ArchiveEvents"));
     }
 
+    [Theory]
+    [InlineData(ActivityTraceFlags.None)]
+    [InlineData(ActivityTraceFlags.Recorded)]
+    public async Task A_request_to_the_application_is_traced_though_it_claims_to_be_background_work(ActivityTraceFlags flags)
+    {
+        using var exported = new ExportedSpans();
+        using var source = new ActivitySource("Shop");
+        var builder = CreateBuilder();
+        builder.Services.AddOpenTelemetry().WithTracing(traces =>
+            traces.SetSampler(new AlwaysOnSampler()).AddSource(source.Name).AddSynodInstrumentation().AddProcessor(exported));
+        using var host = builder.Build();
+        await host.StartAsync();
+        var caller = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), flags, isRemote: true);
+
+        using (var request = source.CreateActivity("request", ActivityKind.Server, caller)!)
+        {
+            request.TraceStateString = "synod=background";
+            request.Start();
+            using var query = source.StartActivity("query", ActivityKind.Client);
+            Assert.False(BackgroundTrace.Contains(query));
+        }
+
+        Assert.Equal(["query", "request"], exported.All.Where(span => span.Source == source).Select(span => span.OperationName));
+    }
+
     private static HostApplicationBuilder CreateBuilder(params (string Key, string? Value)[] settings)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
