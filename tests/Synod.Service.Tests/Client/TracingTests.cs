@@ -108,6 +108,7 @@ public sealed class TracingTests
 
         Assert.All(paid, payment => Assert.Equal(payment.Trace, Assert.Single(seen[payment.Id]!.Links).Context.TraceId));
         Assert.Equal(["Synod events for Handler", "checkout"], spans.Roots.Distinct());
+        Assert.Null(seen[nameof(Handler.ReadPositionAsync)]);
     }
 
     [Fact]
@@ -160,12 +161,16 @@ public sealed class TracingTests
         return (id, checkout.TraceId);
     }
 
-    /// <summary>The span in which each transaction's event was handled.</summary>
+    /// <summary>The span in which each transaction's event was handled, and that in which the position was read.</summary>
     private sealed class SpanOfEvent : Dictionary<string, Activity?>;
 
     private sealed class Handler(SpanOfEvent seen) : ISynodEventHandler
     {
-        public Task<string?> ReadPositionAsync(LedgerName ledger, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+        public Task<string?> ReadPositionAsync(LedgerName ledger, CancellationToken cancellationToken)
+        {
+            seen[nameof(ReadPositionAsync)] = Activity.Current;
+            return Task.FromResult<string?>(null);
+        }
 
         public Task HandleAsync(LedgerName ledger, LedgerEvent happened, CancellationToken cancellationToken)
         {

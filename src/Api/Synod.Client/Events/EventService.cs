@@ -1,4 +1,5 @@
 using System.Data;
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -145,6 +146,8 @@ internal sealed partial class EventService(EventSubscription subscription, IServ
 
     private async Task<string?> ReadPositionAsync(CancellationToken stop)
     {
+        // The application's code is no background work. This call creates the handler's singletons, whose timers keep their context.
+        Activity.Current = null;
         string? position = null;
         await CallAsync(async handler => position = await handler.ReadPositionAsync(subscription.Ledger, stop));
         return position;
