@@ -130,6 +130,22 @@ public sealed class TracingTests
         Assert.Equal([false, true], events.Select(happened => happened.TraceParent is not null));
     }
 
+    [Fact]
+    public async Task No_event_names_its_trace_to_a_key_for_only_some_accounts()
+    {
+        using var spans = new SpanLog();
+        await using var ledger = new SynodTestLedger();
+        await ledger.Client.CreateLedgerAsync(Bank);
+        var cash = new OpenAccount(AccountId.Parse("cash"), Asset.Parse("EUR/2")) { Overdraft = Overdraft.Unlimited };
+        await ledger.Client.OpenAccountsAsync(Bank, [cash, new OpenAccount(AccountId.Parse("customers:42"), Asset.Parse("EUR/2"))]);
+        await ledger.Client.SubmitAsync(Bank, Samples.Payment);
+
+        var events = await ledger.Client.WatchAsync(Bank).Take(3).ToArrayAsync();
+
+        Assert.All(events, happened => Assert.NotNull(happened.TraceParent));
+        Assert.All(events, happened => Assert.Null(Gateway.ResponseMapper.OnlySides(happened, _ => true).TraceParent));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -39,7 +39,7 @@ internal static partial class ResponseMapper
     {
         if (happened.Data.Transaction is not { } moved)
         {
-            return happened;
+            return happened with { TraceParent = null };
         }
 
         var sides = moved.Transfers.SelectMany((transfer, i) => new TransferSide[]
