@@ -20,7 +20,7 @@ public static class SynodHostBuilderExtensions
     /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
     /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
     /// <exception cref="ArgumentException">The name is empty.</exception>
-    /// <exception cref="InvalidOperationException">The connection's section has an unknown key or an invalid value.</exception>
+    /// <exception cref="InvalidOperationException">A setting is unknown or invalid, or the shared section has an address.</exception>
     public static IHttpClientBuilder AddSynodClient(
         this IHostApplicationBuilder builder, string connectionName, Action<SynodClientSettings>? configureSettings = null) =>
         Add(builder, connectionName, key: null, configureSettings);
@@ -34,7 +34,7 @@ public static class SynodHostBuilderExtensions
     /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
     /// <returns>The builder of its HTTP client, for handlers of your own.</returns>
     /// <exception cref="ArgumentException">The name is empty.</exception>
-    /// <exception cref="InvalidOperationException">The connection's section has an unknown key or an invalid value.</exception>
+    /// <exception cref="InvalidOperationException">A setting is unknown or invalid, or the shared section has an address.</exception>
     public static IHttpClientBuilder AddKeyedSynodClient(
         this IHostApplicationBuilder builder, string connectionName, Action<SynodClientSettings>? configureSettings = null) =>
         Add(builder, connectionName, key: connectionName, configureSettings);
@@ -69,6 +69,13 @@ public static class SynodHostBuilderExtensions
 
         // The shared section also has the sections of all connections, so only a connection's own can refuse unknown keys.
         configuration.GetSection(Section).Bind(settings);
+        if (!string.IsNullOrEmpty(settings.ConnectionString) || settings.Client.Addresses.Count > 0)
+        {
+            throw new InvalidOperationException(
+                $"The section {Section} applies to all connections, so its address would send their payments to one service. "
+                + $"Remove ConnectionString and Client:Addresses from it, and set ConnectionStrings:{name}.");
+        }
+
         configuration.GetSection($"{Section}:{name}").Bind(settings, binder => binder.ErrorOnUnknownConfiguration = true);
         if (configuration.GetConnectionString(name) is { } address)
         {

@@ -52,14 +52,17 @@ public sealed class ExampleTests
         Assert.DoesNotContain("secret", check.Exception!.ToString(), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_misspelled_setting_is_refused()
+    [Theory]
+    [InlineData("Aspire:Synod:ledger:ApiKey", "'ApiKey'")]
+    [InlineData("Aspire:Synod:ConnectionString", "set ConnectionStrings:ledger")]
+    [InlineData("Aspire:Synod:Client:Addresses:0", "set ConnectionStrings:ledger")]
+    public void A_misspelled_setting_and_an_address_for_all_connections_are_refused(string setting, string expected)
     {
-        var builder = CreateBuilder(("Aspire:Synod:ledger:ApiKey", "key"));
+        var builder = CreateBuilder((setting, "http://ledger.test"));
 
         var refusal = Assert.Throws<InvalidOperationException>(() => builder.AddSynodClient("ledger"));
 
-        Assert.Contains("'ApiKey'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -82,11 +82,14 @@ public sealed class KeyedClientTests
     }
 
     [Theory]
-    [InlineData(null, "give its key as ClientKey")]
-    [InlineData("ue", "no ISynodClient with the key 'ue'")]
-    public async Task A_declaration_without_its_client_fails_the_start(string? key, string expected)
+    [InlineData(null, false, "give its key as ClientKey")]
+    [InlineData("ue", false, "no ISynodClient with the key 'ue'")]
+    [InlineData("ue", true, "no ISynodClient with the key 'ue'")]
+    public async Task A_declaration_without_its_client_fails_the_start(string? key, bool hasPrefix, string expected)
     {
-        _builder.Services.AddKeyedSynodTestLedger("eu").DeclareSynodLedger(new(Bank) { ClientKey = key });
+        var declared = new LedgerDeclaration(Bank) { ClientKey = key };
+        var services = _builder.Services.AddKeyedSynodTestLedger("eu");
+        _ = hasPrefix ? services.DeclareSynodLedgers("tenant-", declared) : services.DeclareSynodLedger(declared);
         using var host = _builder.Build();
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync());
