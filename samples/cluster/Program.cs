@@ -1,5 +1,7 @@
 // Three silos, three acceptors and an app that keeps paying, with a dashboard. It needs Node.js: dotnet run --project samples/cluster
 
+#pragma warning disable CS0618 // AddProject is obsolete, but its successor AddDotnetProject builds the projects again at each start.
+
 var builder = DistributedApplication.CreateBuilder(args);
 var ledger = builder.AddSynodCluster<Projects.Synod_Silo>("ledger", silos: 3, acceptors: 3);
 builder.AddProject<Projects.payer>("payer").WithReference(ledger).WaitFor(ledger);

@@ -28,7 +28,7 @@ public static class SynodClusterAppHost
     public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster<TSilo>(
         this IDistributedApplicationBuilder builder, string name, int silos)
         where TSilo : IProjectMetadata, new() =>
-        Add(builder, name, silos, acceptors: null, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+        Add(builder, name, silos, acceptors: null, silo => AddBuilt<TSilo>(builder, silo));
 
     /// <summary>
     /// Adds a cluster whose acceptors each have their own Azurite. The dashboard disconnects and reconnects them, and links to the console.
@@ -46,10 +46,15 @@ public static class SynodClusterAppHost
     public static IResourceBuilder<IResourceWithConnectionString> AddSynodCluster<TSilo>(
         this IDistributedApplicationBuilder builder, string name, int silos, int acceptors)
         where TSilo : IProjectMetadata, new() =>
-        Add(builder, name, silos, acceptors, silo => builder.AddProject<TSilo>(silo, launchProfileName: null));
+        Add(builder, name, silos, acceptors, silo => AddBuilt<TSilo>(builder, silo));
 
     private static IResourceBuilder<ExecutableResource> AddTool(IDistributedApplicationBuilder builder, string name) =>
         builder.AddExecutable(name, "synod", builder.AppHostDirectory, "silo").WithOtlpExporter();
+
+#pragma warning disable CS0618 // The app host has built this project, and AddDotnetProject would build it again at each start.
+    private static IResourceBuilder<ProjectResource> AddBuilt<TSilo>(IDistributedApplicationBuilder builder, string name)
+        where TSilo : IProjectMetadata, new() => builder.AddProject<TSilo>(name, launchProfileName: null);
+#pragma warning restore CS0618
 
     private static IResourceBuilder<ConnectionStringResource> Add<T>(
         IDistributedApplicationBuilder builder, string name, int silos, int? acceptors, Func<string, IResourceBuilder<T>> addSilo)

@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using Shop.AppHost;
 #endif
 
+#pragma warning disable CS0618 // AddProject is obsolete, but its successor AddDotnetProject builds the projects again at each start.
+
 var builder = DistributedApplication.CreateBuilder(args);
 if (builder.ExecutionContext.IsPublishMode)
 {
