@@ -32,6 +32,7 @@ public class StructureTests
         ["Synod.Orleans.Host"] = ["Synod.Orleans.AzureTables", "Synod.Orleans.Gateway", "Synod.Orleans.Postgres", "Synod.Server.Shared"],
         ["Synod.Orleans.Testing"] = ["Synod.Orleans.Gateway"],
         ["Synod.Embedded"] = ["Synod.Gateway", "Synod.Storage"],
+        ["Synod.EntityFrameworkCore"] = ["Synod.Client"],
         ["Synod.Testing"] = ["Synod.Gateway", "Synod.Hosting"],
         ["Synod.AppHosting"] = [],
         ["Synod.Extensions.AI"] = ["Synod.Client"],
@@ -136,8 +137,8 @@ public class StructureTests
 
         Assert.Equal(
             [
-                "Aspire.Hosting", "BouncyCastle.Cryptography", "MediatR", "Microsoft.Data.Sqlite", "Nerdbank.MessagePack", "NodaTime",
-                "Npgsql",
+                "Aspire.Hosting", "BouncyCastle.Cryptography", "MediatR", "Microsoft.Data.Sqlite",
+                "Microsoft.EntityFrameworkCore.Relational", "Nerdbank.MessagePack", "NodaTime", "Npgsql",
             ],
             PackagesBroughtBy(libraries.Except([AspireIntegration])));
         Assert.Equal(["OpenTelemetry.Extensions.Hosting"], PackagesBroughtBy([AspireIntegration]));
