@@ -10,17 +10,19 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Synod.EntityFrameworkCore;
 using Synod.Ledger;
 using Synod.Testing;
 
 namespace WebShop.Tests;
 
 /// <summary>One instance of the shop. Unless it runs its own loops, it does its background work only in <see cref="WorkAsync"/>.</summary>
-internal sealed class Instance(SynodTestLedger ledger, string database, bool runsLoops = false) : WebApplicationFactory<ShopDb>
+internal sealed class Instance(SynodTestLedger ledger, string database, TimeProvider time, bool runsLoops = false)
+    : WebApplicationFactory<ShopDb>
 {
     public HttpClient Http => field ??= CreateClient();
 
-    /// <summary>Runs before and after each database transaction, and so also around the outbox's calls to the ledger.</summary>
+    /// <summary>Runs before and after each database transaction, and so also around the calls to the ledger.</summary>
     public Func<Task> BetweenSteps { get; set; } = () => Task.CompletedTask;
 
     public Task<HttpResponseMessage> TopUpAsync(int customer, string amount, Guid? id = null) =>
@@ -43,15 +45,14 @@ internal sealed class Instance(SynodTestLedger ledger, string database, bool run
         return await query(scope.ServiceProvider.GetRequiredService<ShopDb>());
     }
 
-    /// <summary>Sends messages and applies events until none are left.</summary>
+    /// <summary>Sends commands and applies events until none are left.</summary>
     public async Task WorkAsync()
     {
-        using var outbox = ActivatorUtilities.CreateInstance<Outbox>(Services);
         do
         {
-            await outbox.SendAllAsync(CancellationToken.None);
+            await Services.GetRequiredService<SynodPayments<ShopDb>>().SweepAsync();
         }
-        while (!await ApplyEventsAsync() || await QueryAsync(db => db.Outbox.AnyAsync()));
+        while (!await ApplyEventsAsync() || await QueryAsync(db => db.Set<PaymentRow>().AnyAsync(row => row.State == PaymentState.Due)));
     }
 
     protected override void ConfigureWebHost(IWebHostBuilder builder)
@@ -61,6 +62,7 @@ internal sealed class Instance(SynodTestLedger ledger, string database, bool run
         builder.ConfigureTestServices(services => services.AddSynodTestLedger(ledger));
         builder.ConfigureTestServices(services =>
         {
+            services.AddSingleton(time);
             services.ConfigureDbContext<ShopDb>(db => db.AddInterceptors(new Steps(this)));
             foreach (var loop in services.Where(service => !runsLoops && IsLoop(service)).ToList())
             {
@@ -69,9 +71,9 @@ internal sealed class Instance(SynodTestLedger ledger, string database, bool run
         });
     }
 
-    // AddSynodEvents registers its loop with a factory.
-    private static bool IsLoop(ServiceDescriptor service) => service.ServiceType == typeof(IHostedService)
-        && (service.ImplementationType == typeof(Outbox) || service.ImplementationFactory is not null);
+    // AddSynodPayments and AddSynodEvents register their loops with factories.
+    private static bool IsLoop(ServiceDescriptor service) =>
+        service.ServiceType == typeof(IHostedService) && service.ImplementationFactory is not null;
 
     // False if another instance was ahead. The stream of events has no end, so a new transaction marks the present.
     private async Task<bool> ApplyEventsAsync()

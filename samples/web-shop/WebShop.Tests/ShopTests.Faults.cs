@@ -13,15 +13,13 @@ public sealed partial class ShopTests
     [InlineData("top-up place work ship work", "kill", "Paid")]
     [InlineData("top-up place work ship work refund work", "kill", "Refunded")]
     [InlineData("top-up place work cancel work", "kill", "Cancelled")]
-    [InlineData("place work top-up work ship", "kill", "Declined")]
     [InlineData("top-up place work ship work refund work", "work", "Refunded")]
     [InlineData("top-up place work ship work", "cancel work", "Cancelled Paid")]
-    [InlineData("place work ship work", "work top-up", "Declined Paid")]
-    [InlineData("place work ship work", "top-up work", "Declined Paid")]
+    [InlineData("top-up place work ship work", "place work", "Paid")]
     public async Task At_whichever_step_an_instance_dies_or_stalls_an_order_is_paid_once_or_not_at_all(
         string story, string meanwhile, string endings)
     {
-        await using var other = new Instance(_ledger, Database);
+        await using var other = new Instance(_ledger, Database, _time);
         await _shop.WorkAsync();
         var seen = new SortedSet<string>(StringComparer.Ordinal);
         for (var (step, isReached) = (1, true); isReached; step++)
@@ -39,7 +37,7 @@ public sealed partial class ShopTests
 
         var orders = await other.QueryAsync(db => db.Orders.ToListAsync());
         var sales = await _ledger.Client.FindAccountAsync(Books.Name, Books.Sales);
-        Assert.InRange(orders.Count, 10, 100);
+        Assert.InRange(orders.Count, 10, 400);
         Assert.Equal(endings, string.Join(' ', seen));
         Assert.Equal(Books.Euro.ToDecimal(sales?.Balance ?? 0), orders.Sum(order => order.Charged));
     }

@@ -10,8 +10,6 @@ public sealed partial class ShopTests
 
     private static readonly Dictionary<OrderStatus, string> Stories = new()
     {
-        [OrderStatus.Placed] = "place",
-        [OrderStatus.Declined] = "freeze place work unfreeze",
         [OrderStatus.Reserved] = "place work",
         [OrderStatus.Cancelled] = "place work cancel",
         [OrderStatus.Shipping] = "place work capture-and-keep ship",
@@ -65,7 +63,7 @@ public sealed partial class ShopTests
         await _shop.TopUpAsync(1, "30.00");
         await DoAsync("place", "ship");
 
-        await using var restarted = new Instance(_ledger, Database);
+        await using var restarted = new Instance(_ledger, Database, _time);
         Assert.Equal("5.00", await restarted.ReadAsync("/wallets/1", "balance"));
         var profit = new Transfer(Books.Sales, AccountId.Parse("equity"), Books.Euro.ToAmount(25));
         await _ledger.Client.SubmitAsync(Books.Name, new(TransactionId.Parse("year-end"), profit));
@@ -137,7 +135,7 @@ public sealed partial class ShopTests
                 OrderStatus.Reserved => reserved > 0,
                 OrderStatus.Paid => paid >= 25,
                 OrderStatus.PartlyPaid => paid is > 0 and < 25,
-                OrderStatus.Declined or OrderStatus.Cancelled or OrderStatus.Refunded => paid <= 0,
+                OrderStatus.Cancelled or OrderStatus.Refunded => paid <= 0,
                 _ => false,
             };
             Assert.True(isRight, $"{start}, {story}: {order.Status} with {paid} paid and {reserved} reserved");

@@ -21,7 +21,7 @@ public sealed partial class ShopTests : IDisposable
     public ShopTests()
     {
         _ledger = new SynodTestLedger(_time);
-        _shop = new Instance(_ledger, Database);
+        _shop = new Instance(_ledger, Database, _time);
     }
 
     private string Database => Path.Combine(_folder.FullName, "shop.db");
@@ -37,16 +37,16 @@ public sealed partial class ShopTests : IDisposable
     }
 
     [Fact]
-    public async Task The_shop_reserves_captures_and_refunds_in_the_background()
+    public async Task The_shop_reserves_captures_and_refunds_with_its_own_loops()
     {
-        await using var shop = new Instance(_ledger, Database, runsLoops: true);
+        await using var shop = new Instance(_ledger, Database, _time, runsLoops: true);
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         await shop.TopUpAsync(1, "30.00");
         foreach (var (action, status, wallet) in
             new[] { ("place", "Reserved", "30.00 5.00"), ("ship", "Paid", "5.00 5.00"), ("refund", "Refunded", "30.00 30.00") })
         {
-            Assert.Equal(HttpStatusCode.Accepted, (await shop.RequestAsync(action, _order)).StatusCode);
+            (await shop.RequestAsync(action, _order)).EnsureSuccessStatusCode();
             while (await shop.ReadAsync($"/orders/{_order}", "status") != status)
             {
                 await poll.WaitForNextTickAsync(patience.Token);
@@ -57,14 +57,17 @@ public sealed partial class ShopTests : IDisposable
     }
 
     [Fact]
-    public async Task A_declined_order_stays_declined_after_a_top_up()
+    public async Task An_order_without_funds_is_refused_and_can_be_placed_after_a_top_up()
     {
-        await DoAsync("place");
-        await _shop.TopUpAsync(1, "30.00");
+        await _shop.TopUpAsync(1, "10.00");
+        var refused = await _shop.RequestAsync("place", _order);
 
-        Assert.Equal("Declined 0.00 insufficient-funds", await DoAsync("place"));
-        Assert.Equal(HttpStatusCode.Conflict, (await _shop.RequestAsync("ship", _order)).StatusCode);
-        Assert.Equal("30.00", await _shop.ReadAsync("/wallets/1", "available"));
+        Assert.Contains(ProblemCodes.InsufficientFunds, await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.NotFound, (await _shop.RequestAsync("ship", _order)).StatusCode);
+
+        await _shop.TopUpAsync(1, "20.00");
+        Assert.Equal("Reserved 0.00", await DoAsync("place", "place"));
+        Assert.Equal("5.00", await _shop.ReadAsync("/wallets/1", "available"));
     }
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class OrderEvents(ShopDb db) : ISynodEventHandler
         await transaction.CommitAsync(cancellationToken);
     }
 
-    private void Apply(Order order, EventType type, MovedTransaction payment)
+    private static void Apply(Order order, EventType type, MovedTransaction payment)
     {
         var amount = Books.SalesOf(payment.Transfers);
         order.Charged += type is EventType.Posted or EventType.PendingPosted ? amount : 0;
@@ -54,19 +54,12 @@ public sealed class OrderEvents(ShopDb db) : ISynodEventHandler
                 EventType.PendingPosted or EventType.PendingVoided or EventType.PendingExpired => 0,
                 _ => order.Reserved,
             };
-
-            // A slow attempt has reserved the money after the shop gave up the order.
-            if (type == EventType.Reserved && order is { Successor: null, Status: not OrderStatus.Placed })
-            {
-                db.Outbox.Add(new OutboxMessage { OrderId = order.Id, Step = PaymentStep.Release });
-            }
         }
 
         // Staff can capture or refund any part, so the amounts decide, and not the event's type.
         order.Status = order switch
         {
-            { Reserved: > 0, Status: OrderStatus.Placed or OrderStatus.Reserved } => OrderStatus.Reserved,
-            { Reserved: > 0, Status: OrderStatus.Shipping } => OrderStatus.Shipping,
+            { Reserved: > 0, Status: OrderStatus.Reserved or OrderStatus.Shipping } => order.Status,
             { Charged: > 0 } => order.ChargedStatus,
             { Status: OrderStatus.Reserved or OrderStatus.Shipping } => OrderStatus.Cancelled,
             { Status: OrderStatus.PartlyPaid or OrderStatus.Paid or OrderStatus.Refunding } => OrderStatus.Refunded,

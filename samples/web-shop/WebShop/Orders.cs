@@ -1,11 +1,14 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.EntityFrameworkCore;
+using Synod.Client;
+using Synod.EntityFrameworkCore;
+using Synod.Ledger;
 
 namespace WebShop;
 
 public sealed record NewOrder(int Customer, string Item);
 
-/// <summary>Each request commits a decision with its outbox message. The order shows the ledger's outcome a moment later.</summary>
+/// <summary>Each request saves the change of an order together with its command for the ledger.</summary>
 public static class Orders
 {
     private static readonly Dictionary<string, decimal> Prices = new() { ["atlas"] = 25.00m, ["novel"] = 12.50m };
@@ -15,58 +18,91 @@ public static class Orders
         var order = app.MapGroup("/orders/{id}");
         order.MapGet("", ReadAsync);
         order.MapPut("", PlaceAsync);
-        order.MapPost("/ship", (Guid id, ShopDb db) =>
-            ChangeAsync(db, id, [OrderStatus.Reserved], OrderStatus.Shipping, PaymentStep.Capture));
-        order.MapPost("/cancel", (Guid id, ShopDb db) =>
-            ChangeAsync(db, id, [OrderStatus.Placed, OrderStatus.Reserved], OrderStatus.Cancelled, PaymentStep.Release));
-        order.MapPost("/refund", (Guid id, ShopDb db) =>
-            ChangeAsync(db, id, [OrderStatus.PartlyPaid, OrderStatus.Paid], OrderStatus.Refunding, PaymentStep.Refund));
+        order.MapPost("/ship", ShipAsync);
+        order.MapPost("/cancel", CancelAsync);
+        order.MapPost("/refund", RefundAsync);
     }
 
     private static async Task<Results<Ok<Order>, NotFound>> ReadAsync(Guid id, ShopDb db) =>
         await db.Orders.FindAsync(id) is { } order ? TypedResults.Ok(order) : TypedResults.NotFound();
 
     // The caller chooses the id, so a retry or a double click places one order.
-    private static async Task<Results<Accepted, ProblemHttpResult>> PlaceAsync(Guid id, NewOrder wanted, ShopDb db)
+    private static async Task<Results<Created, ProblemHttpResult>> PlaceAsync(Guid id, NewOrder wanted, ShopDb db)
     {
         if (!Prices.TryGetValue(wanted.Item, out var price))
         {
             return TypedResults.Problem($"The shop sells only: {string.Join(", ", Prices.Keys)}.", statusCode: 400);
         }
 
-        await using var transaction = await db.Database.BeginTransactionAsync();
-        if (await db.Orders.FindAsync(id) is not { } existing)
+        var order = new Order { Id = id, Customer = wanted.Customer, Item = wanted.Item, Price = price, Reserved = price };
+        var transfer = new Transfer(Books.WalletOf(order.Customer), Books.Sales, Books.Euro.ToAmount(order.Price));
+        var reservation = new SubmitTransaction(order.Payment, transfer)
         {
-            db.Orders.Add(new Order { Id = id, Customer = wanted.Customer, Item = wanted.Item, Price = price });
-            db.Outbox.Add(new OutboxMessage { OrderId = id, Step = PaymentStep.Reserve });
+            Pending = new PendingTerms(TimeoutSeconds: 7 * 24 * 60 * 60),
+            Reference = order.Reference,
+            Metadata = Metadata.Of(("item", order.Item)),
+        };
+        try
+        {
+            db.Orders.Add(order);
+            db.Pay(Books.Name, reservation);
             await db.SaveChangesAsync();
-            await transaction.CommitAsync();
         }
-        else if (wanted != new NewOrder(existing.Customer, existing.Item))
+        catch (PaymentAlreadySavedException)
         {
-            return TypedResults.Problem("Another order has this id.", statusCode: 409);
+            // An earlier request has placed this order.
         }
 
-        return TypedResults.Accepted($"/orders/{id}");
+        return TypedResults.Created($"/orders/{id}");
     }
 
-    // The update is conditional: of a shipment and a cancellation at the same moment, only one wins.
-    private static async Task<Results<Accepted, NotFound, ProblemHttpResult>> ChangeAsync(
-        ShopDb db, Guid id, List<OrderStatus> allowed, OrderStatus next, PaymentStep step)
+    private static async Task<Results<Accepted, ProblemHttpResult>> ShipAsync(Guid id, ShopDb db)
     {
-        await using var transaction = await db.Database.BeginTransactionAsync();
-        var changed = await db.Orders.Where(order => order.Id == id && allowed.Contains(order.Status))
-            .ExecuteUpdateAsync(set => set.SetProperty(order => order.Status, next).SetProperty(order => order.Refusal, (string?)null));
-        if (changed == 0)
+        var order = await db.Orders.FindAsync(id);
+        return order is { Status: OrderStatus.Reserved }
+            ? await ChangeAsync(db, order, OrderStatus.Shipping, [new PostPending(order.NewestPayment, Amounts: null)])
+            : Refuse(order);
+    }
+
+    private static async Task<Results<Accepted, ProblemHttpResult>> CancelAsync(Guid id, ShopDb db)
+    {
+        var order = await db.Orders.FindAsync(id);
+        return order is { Status: OrderStatus.Reserved }
+            ? await ChangeAsync(db, order, OrderStatus.Cancelled, [new VoidPending(order.NewestPayment)])
+            : Refuse(order);
+    }
+
+    private static async Task<Results<Accepted, ProblemHttpResult>> RefundAsync(Guid id, ShopDb db, ISynodClient ledger)
+    {
+        var order = await db.Orders.FindAsync(id);
+        return order is { Status: OrderStatus.PartlyPaid or OrderStatus.Paid }
+            ? await ChangeAsync(db, order, OrderStatus.Refunding, await Refunds.PlanAsync(ledger, order))
+            : Refuse(order);
+    }
+
+    // The status is a concurrency token: of a shipment and a cancellation at the same moment, only one is saved and sent.
+    private static async Task<Results<Accepted, ProblemHttpResult>> ChangeAsync(
+        ShopDb db, Order order, OrderStatus next, Command[] commands)
+    {
+        order.Status = next;
+        order.Refusal = null;
+        foreach (var command in commands)
         {
-            return await db.Orders.FindAsync(id) is { } found
-                ? TypedResults.Problem($"The order's status is {found.Status}.", statusCode: 409)
-                : TypedResults.NotFound();
+            db.SubmitAfterCommit(Books.Name, command);
         }
 
-        db.Outbox.Add(new OutboxMessage { OrderId = id, Step = step });
-        await db.SaveChangesAsync();
-        await transaction.CommitAsync();
-        return TypedResults.Accepted($"/orders/{id}");
+        try
+        {
+            await db.SaveChangesAsync();
+            return TypedResults.Accepted($"/orders/{order.Id}");
+        }
+        catch (DbUpdateConcurrencyException)
+        {
+            return TypedResults.Problem("The order's status has just changed.", statusCode: 409);
+        }
     }
+
+    private static Results<Accepted, ProblemHttpResult> Refuse(Order? order) => order is null
+        ? TypedResults.Problem("There is no such order.", statusCode: 404)
+        : TypedResults.Problem($"The order's status is {order.Status}.", statusCode: 409);
 }

@@ -16,7 +16,7 @@ else
 
 builder.Services.DeclareSynodLedger(Books.Ledger);
 builder.Services.AddDbContext<ShopDb>(db => db.UseSqlite(builder.Configuration.GetConnectionString("shop")));
-builder.Services.AddHostedService<Outbox>();
+builder.Services.AddSynodPayments<ShopDb>(new() { OnRefused = Refusals.HandleAsync });
 builder.Services.AddSynodEvents<OrderEvents>(Books.Name);
 builder.Services.AddHealthChecks().AddSynod();
 builder.Services.AddSynodProblemDetails();

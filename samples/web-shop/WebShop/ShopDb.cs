@@ -4,9 +4,7 @@ using Synod.Ledger;
 
 namespace WebShop;
 
-public enum OrderStatus { Placed, Declined, Reserved, Cancelled, Shipping, PartlyPaid, Paid, Refunding, Refunded }
-
-public enum PaymentStep { Reserve, Capture, Release, Refund }
+public enum OrderStatus { Reserved, Cancelled, Shipping, PartlyPaid, Paid, Refunding, Refunded }
 
 public sealed class Order
 {
@@ -26,7 +24,7 @@ public sealed class Order
     [JsonNumberHandling(JsonNumberHandling.WriteAsString)]
     public decimal Charged { get; set; }
 
-    /// <summary>The ledger's error code, if it refused the reservation or the last refund.</summary>
+    /// <summary>The ledger's error code, if it refused the last refund.</summary>
     public string? Refusal { get; set; }
 
     /// <summary>The newest transaction that has replaced the reservation; null for none.</summary>
@@ -34,18 +32,11 @@ public sealed class Order
 
     internal TransactionId Payment => TransactionId.Parse($"order-{Id}");
 
+    internal Reference Reference => Reference.Parse(Id.ToString());
+
     internal TransactionId NewestPayment => Successor is null ? Payment : TransactionId.Parse(Successor);
 
     internal OrderStatus ChargedStatus => Charged >= Price ? OrderStatus.Paid : OrderStatus.PartlyPaid;
-}
-
-/// <summary>A request to the ledger. It is committed together with the change of the order that needs it.</summary>
-public sealed class OutboxMessage
-{
-    public long Id { get; init; }
-    public required PaymentStep Step { get; init; }
-    public required Guid OrderId { get; init; }
-    public Order Order { get; init; } = null!;
 }
 
 /// <summary>The last event that a handler has applied.</summary>
@@ -54,7 +45,6 @@ public sealed record Position(string Id, string? Cursor);
 public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
 {
     public DbSet<Order> Orders => Set<Order>();
-    public DbSet<OutboxMessage> Outbox => Set<OutboxMessage>();
     public DbSet<Position> Positions => Set<Position>();
 
     /// <summary>Stands in for migrations. The transaction lets several instances start at once.</summary>
@@ -68,6 +58,7 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
+        modelBuilder.AddSynodPayments();
         modelBuilder.Entity<Position>().HasData(new Position(nameof(OrderEvents), Cursor: null));
 
         var orders = modelBuilder.Entity<Order>();
