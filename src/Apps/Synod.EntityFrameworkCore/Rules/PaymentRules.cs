@@ -15,7 +15,7 @@ internal static class PaymentRules
 
         if (command is not (SubmitTransaction or ReverseTransaction or PostPending or CapturePending or VoidPending))
         {
-            return $"A context saves transactions, refunds, posts, captures and voids. Send a {command.GetType().Name} with ISynodClient.";
+            return $"A context saves transactions, refunds, posts, captures and voids. Send {command.GetType().Name} with ISynodClient.";
         }
 
         var (kind, id) = Effect.Of(command);

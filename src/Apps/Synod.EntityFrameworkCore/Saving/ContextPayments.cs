@@ -80,7 +80,7 @@ internal sealed class ContextPayments(DbContext db, PaymentRuntime runtime, Ledg
     /// <summary>Ends a failed save, and throws a clearer exception if there is one.</summary>
     public async Task FailSaveAsync(Exception failure)
     {
-        var clearer = failure is DbUpdateException or SynodProblemException ? await ExplainAsync(failure) : null;
+        var clearer = failure is (DbUpdateException or SynodProblemException) ? await ExplainAsync(failure) : null;
         await EndSaveAsync();
         if (clearer is not null)
         {
