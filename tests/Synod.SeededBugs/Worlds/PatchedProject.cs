@@ -48,7 +48,7 @@ internal sealed class PatchedProject
         _unpatched = CSharpCompilation.Create(
             project.Name,
             [.. trees, Parse("GlobalUsings.cs", GlobalUsings(project)), Parse("AssemblyInfo.cs", AssemblyInfo(project))],
-            [.. Platform.Value, .. references],
+            [.. Platform.Value, .. LibrariesOf(project), .. references],
             options);
     }
 
@@ -146,14 +146,22 @@ internal sealed class PatchedProject
     private static string GlobalUsings(ProjectFile project) =>
         string.Join('\n', ImplicitUsings.Concat(project.Usings).Select(name => $"global using {name};"));
 
-    // The patched projects use only these libraries. The compiler would read and search every other assembly of the process too.
-    private static MetadataReference[] LoadPlatform() =>
+    // All patched projects get only these libraries. The compiler would read and search every other assembly of the process too.
+    private static MetadataReference[] LoadPlatform() => Load(IsOfPlatform);
+
+    private static bool IsOfPlatform(string file) => file.StartsWith("System.", StringComparison.Ordinal)
+        || file.StartsWith("SQLitePCLRaw.", StringComparison.Ordinal)
+        || file is "Microsoft.Data.Sqlite.dll" or "NodaTime.dll"
+        || file is "Microsoft.Extensions.Logging.Abstractions.dll" or "BouncyCastle.Cryptography.dll";
+
+    private static MetadataReference[] LibrariesOf(ProjectFile project) => project.Name == "Synod.EntityFrameworkCore"
+        ? Load(file => !IsOfPlatform(file) && Regex.IsMatch(file, @"^Microsoft\.(EntityFrameworkCore|Extensions)\."))
+        : [];
+
+    private static MetadataReference[] Load(Func<string, bool> isWanted) =>
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
-            .Where(path => Path.GetFileName(path).StartsWith("System.", StringComparison.Ordinal)
-                || Path.GetFileName(path).StartsWith("SQLitePCLRaw.", StringComparison.Ordinal)
-                || Path.GetFileName(path) is "Microsoft.Data.Sqlite.dll" or "NodaTime.dll"
-                || Path.GetFileName(path) is "Microsoft.Extensions.Logging.Abstractions.dll" or "BouncyCastle.Cryptography.dll")
+            .Where(path => isWanted(Path.GetFileName(path)))
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 }
