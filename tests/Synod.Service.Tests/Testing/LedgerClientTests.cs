@@ -63,6 +63,17 @@ public sealed class LedgerClientTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_ledger_of_a_keyed_client_is_never_injected()
+    {
+        var services = new ServiceCollection().AddSynodTestLedger().DeclareSynodLedger(new LedgerDeclaration(Other) { ClientKey = "eu" });
+        await using var keyed = services.BuildServiceProvider();
+        await using var both = services.DeclareSynodLedger(new LedgerDeclaration(Shop)).BuildServiceProvider();
+
+        Assert.Null(keyed.GetService<LedgerClient>());
+        Assert.Equal(Shop, both.GetRequiredService<LedgerClient>().Name);
+    }
+
+    [Fact]
     public async Task A_grant_and_a_pending_transaction_expire_at_their_times()
     {
         var grant = new Transfer(Bank, Ada, Euro.ToAmount(5));

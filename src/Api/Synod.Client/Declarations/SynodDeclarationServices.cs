@@ -14,8 +14,8 @@ public static class SynodDeclarationServices
     /// It works with every <see cref="ISynodClient"/>. The start waits while the service is unavailable, and logs why. It fails with an
     /// <see cref="InvalidOperationException"/> if the service refuses, as it does for a ledger with other shards or another time zone.
     /// It also fails if the chart was changed without a higher <see cref="LedgerDeclaration.Version"/>, or conflicts with an edit.
-    /// A call of Synod's own client that comes earlier waits for the ledger. An application that declares only one ledger by name can
-    /// inject its <see cref="LedgerClient"/>.
+    /// A call of Synod's own client that comes earlier waits for the ledger. If only one ledger is declared by name for the client
+    /// without a key, the application can inject its <see cref="LedgerClient"/>.
     /// </remarks>
     /// <param name="services">The application's services.</param>
     /// <param name="ledger">The ledger.</param>
