@@ -60,6 +60,7 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
     }
 
     // It leaves the caller's context at its first await: a busy or deactivated grain must not hold up a renewal.
+    // It stays in the caller's trace, since a renewal belongs to one call.
     private async Task RenewAsync()
     {
         var started = services.Clock.GetTimestamp();
@@ -107,7 +108,7 @@ internal sealed class ChatReservation(BudgetServices services, ChatPayer payer, 
 
     private SubmitTransaction Reserve(TransactionId id) => new(id, payer.TransfersOf(estimate))
     {
-        Pending = new PendingTerms((long)services.Budget.ReservationTimeout.TotalSeconds),
+        Pending = new PendingTerms(services.Budget.ReservationTimeout),
         Reference = reference,
     };
 
