@@ -20,6 +20,7 @@ public partial class QuoteTests
     [InlineData("docs/guides/orleans-tutorial.md")]
     [InlineData("src/Api/Synod.AspNetCore/README.md")]
     [InlineData("src/Api/Synod.Client/README.md")]
+    [InlineData("src/Apps/Synod.Aspire/README.md")]
     [InlineData("src/Apps/Synod.Embedded/README.md")]
     [InlineData("src/Apps/Synod.EntityFrameworkCore/README.md")]
     [InlineData("src/Apps/Synod.Testing/README.md")]
