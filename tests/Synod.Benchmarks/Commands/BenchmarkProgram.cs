@@ -16,8 +16,7 @@ internal static class BenchmarkProgram
         {
             LoadCommand.Build(), MatrixCommand.Build(), CompareCommand.Build(), ClusterCommand.Build(), MicroCommand.Build(),
             ListsCommand.Build(), EventsCommand.Build(), GrowthCommand.Build(), VersusCommand.Build(),
-            ChatBench.BuildCommand(), CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(),
-            EfCoreCommand.Build(),
+            ChatBench.BuildCommand(), CheckBench.BuildCommand(), SearchBench.BuildCommand(), HistoryCommand.Build(), EfCoreCommand.Build(),
             TenantsCommand.Build(), LapsesCommand.Build(), DeploymentsCommand.Build(), MidnightCommand.Build(), NeighboursCommand.Build(),
             OverloadCommand.Build(), TablesCommand.Build(), CatchUpBench.BuildCommand(), FeaturesCommand.Build(),
         };
