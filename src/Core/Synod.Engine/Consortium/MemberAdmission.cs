@@ -64,7 +64,7 @@ internal sealed class MemberAdmission(LoadedShard shard)
         SubmitTransaction { PastFreeze: true } or ReverseTransaction { PastFreeze: true } => "pastFreeze",
         SubmitTransaction { PastLimits: true } or ReverseTransaction { PastLimits: true } => "pastLimits",
         ChangeAccount { ThisPeriod: not null } => "thisPeriod",
-        ChangeAccount => "debitLimits",
+        OpenAccount or ChangeAccount => "debitLimits",
         _ => "totals, bounds, grants or postAt",
     };
 

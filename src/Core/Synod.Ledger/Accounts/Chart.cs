@@ -118,6 +118,11 @@ public sealed class Chart : IEquatable<Chart>
     /// <summary>The debit limits that an account gets when it is opened; null for none.</summary>
     internal ValueList<DebitLimit>? DebitLimitsOf(AccountId id) => HasDebitLimits ? (ValueList<DebitLimit>?)RuleOf(id)?.DebitLimits : null;
 
+    /// <summary>An opening's own debit limits, and those of its rule for the other periods; null for none.</summary>
+    internal ValueList<DebitLimit>? DebitLimitsOf(OpenAccount open) => open.DebitLimits is { } own
+        ? DebitLimit.InOrder(own.UnionBy(DebitLimitsOf(open.Id) ?? Enumerable.Empty<DebitLimit>(), limit => limit.Per))
+        : DebitLimitsOf(open.Id);
+
     // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
     [OnDeserializing]
     private void RefuseFilling(StreamingContext context) =>

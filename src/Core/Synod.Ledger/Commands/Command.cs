@@ -7,10 +7,6 @@ namespace Synod.Ledger;
 public abstract record Command;
 
 /// <summary>Opens an account.</summary>
-/// <remarks>
-/// To open it with debit limits, set <see cref="ChartRule.DebitLimits"/> in its rule of the chart. It then gets them in the same step.
-/// Otherwise it pays without a limit until a <see cref="ChangeAccount"/> gives it one.
-/// </remarks>
 /// <param name="Id">
 /// The account's name. A second command with it is a repeat if the settings are the same, and otherwise a conflict.
 /// </param>
@@ -26,6 +22,17 @@ public sealed record OpenAccount(
     public OpenAccount(AccountId id, Asset asset)
         : this(id, asset, NormalSide.Credit, Overdraft.None, Metadata.None)
     {
+    }
+
+    /// <summary>
+    /// The debit limits that it has from the start, at most one for each period. If its rule of the chart has limits, it gets those for the
+    /// other periods too. An empty list is the same as null.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<DebitLimit>? DebitLimits
+    {
+        get;
+        init => field = value is null or [] ? null : new ValueList<DebitLimit>([.. value]);
     }
 }
 

@@ -181,6 +181,11 @@ public static class CommandSyntax
             return "An account needs an id and an asset.";
         }
 
+        if (open.DebitLimits is { } limits && DebitLimit.ProblemOf(limits) is { } ofLimits)
+        {
+            return ofLimits;
+        }
+
         return open.NormalSide is NormalSide.Credit or NormalSide.Debit
             ? ProblemOf(open.Metadata)
             : "The normal side must be credit or debit.";

@@ -27,6 +27,7 @@ public static class ExtendedOptions
         SubmitTransaction submit =>
             AreInEntryOf(submit) || submit.Replaces is not null || submit.PastFreeze || submit.PastLimits || submit.SettlesDebt,
         ReverseTransaction reverse => reverse.PastFreeze || reverse.PastLimits,
+        OpenAccount open => open.DebitLimits is not null,
         ChangeAccount change => change.DebitLimits is not null || change.RemoveLimits is not null || change.ThisPeriod is not null,
         _ => command is PostPending { Total: not null } or CapturePending { Total: not null },
     };

@@ -8,20 +8,61 @@ internal readonly ref partial struct CommandDecider
         RequireHere(open.Id);
         if (overlay.Accounts.TryGet(open.Id, out var account))
         {
-            var metadata = overlay.FindMetadata(open.Id) ?? history.FindMetadata(open.Id);
-            return SameContent.Difference(open, overlay.Accounts.OpeningOf(account), metadata) is { } difference
-                ? Decision.Refused(Refusals.AccountConflict(open.Id, difference))
-                : Decision.Repeated(account.OpenedAt);
+            return DecideRepeat(open, account);
         }
 
-        if (overlay.ChartRules.RefusalOfEmptyPart(open.Id) is { } refusal)
+        var limits = overlay.Chart.DebitLimitsOf(open);
+        if ((overlay.ChartRules.RefusalOfEmptyPart(open.Id) ?? RefusalOfOpeningLimits(open, limits)) is { } refusal)
         {
             return Decision.Refused(refusal);
         }
 
         var entry = new AccountOpened(Time, open.Id, open.Asset, open.NormalSide, open.Overdraft, Commit(open.Metadata));
-        var limits = overlay.ChartRules.DefaultLimitsOf(entry, overlay.NextIndex);
-        return Decision.Try(entry, open.Metadata) with { Following = limits is null ? null : [limits] };
+        return Decision.Try(entry, open.Metadata) with { Following = ChangesAfter(entry, limits) };
+    }
+
+    private Decision DecideRepeat(OpenAccount open, Account account)
+    {
+        var metadata = overlay.FindMetadata(open.Id) ?? history.FindMetadata(open.Id);
+        if (SameContent.Difference(open, overlay.Accounts.OpeningOf(account), metadata) is { } difference)
+        {
+            return Decision.Refused(Refusals.AccountConflict(open.Id, difference));
+        }
+
+        var hasLimits = open.DebitLimits is not { } asked
+            || SameContent.AreAmong(asked, overlay.LimitRules.LimitsOf(open.Id))
+            || SameContent.AreAmong(asked, overlay.FindFirstLimits(account, history));
+        return hasLimits ? Decision.Repeated(account.OpenedAt) : Decision.Refused(LimitRefusals.OpenedWithout(open.Id));
+    }
+
+    /// <summary>Checks an opening's own limits. Their entry follows the opening's, and can no longer be refused then.</summary>
+    private Refusal? RefusalOfOpeningLimits(OpenAccount open, ValueList<DebitLimit>? limits)
+    {
+        if (open.DebitLimits is not { } own)
+        {
+            return null;
+        }
+
+        var ofRule = overlay.Chart.DebitLimitsOf(open.Id) ?? Enumerable.Empty<DebitLimit>();
+        return DebitLimit.RefusalOfSide(open.Id.Value, open.NormalSide, own, ofRule) ?? overlay.LimitRules.RefusalOfTerms(limits!);
+    }
+
+    /// <summary>The changes that give a new account its limits; null for none. An audit requires that its rule's come first.</summary>
+    private AccountChanged[]? ChangesAfter(AccountOpened opened, ValueList<DebitLimit>? limits)
+    {
+        var index = overlay.NextIndex;
+        var ofRule = overlay.ChartRules.DefaultLimitsOf(opened, index);
+        if (Equals(limits, ofRule?.DebitLimits))
+        {
+            return ofRule is null ? null : [ofRule];
+        }
+
+        if (ofRule is not null)
+        {
+            return [ofRule, ofRule with { Revision = 2, Before = index + 1, DebitLimits = limits }];
+        }
+
+        return [new(Time, opened.Id, Revision: 1, index, opened.Overdraft, AccountStatus.Open, Metadata: null) { DebitLimits = limits }];
     }
 
     private Decision Decide(ChangeAccount change)

@@ -16,6 +16,9 @@ public sealed class History(
     IReadOnlyDictionary<AccountId, Metadata?> accountMetadata,
     IReadOnlyDictionary<TransactionId, AbortedAttempt>? aborts = null)
 {
+    /// <summary>The most changes that an opening appends: one for the debit limits of its rule, and one for its own.</summary>
+    public const uint MaxChangesAfterOpening = 2;
+
     private static readonly Dictionary<AccountId, Metadata?> EmptyMetadata = [];
 
     /// <summary>A history without any facts.</summary>
@@ -84,6 +87,12 @@ public sealed class History(
 
     /// <summary>The current metadata of the accounts that are to be changed; null for erased metadata.</summary>
     public IReadOnlyDictionary<AccountId, Metadata?> NewestMetadata { get; init; } = EmptyMetadata;
+
+    /// <summary>
+    /// For existing accounts that a command opens with debit limits: the changes right after their openings and in the same blocks, by
+    /// their positions in the tree. Null for none.
+    /// </summary>
+    public IReadOnlyDictionary<ulong, AccountChanged>? ChangesAfterOpenings { get; init; }
 
     internal KnownTransaction? Find(TransactionId id) => transactions.TryGetValue(id, out var known) ? known : null;
 

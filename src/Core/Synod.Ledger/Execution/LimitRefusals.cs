@@ -25,6 +25,9 @@ internal static class LimitRefusals
     public static Refusal NoLimit(AccountId id, LimitPeriod period) =>
         new(RefusalCode.AccountChanged, $"The account '{id}' has no debit limit per {LimitPeriods.NameOf(period)}.");
 
+    public static Refusal OpenedWithout(AccountId id) =>
+        new(RefusalCode.AccountConflict, $"The account '{id}' exists without these debit limits. To set them, change the account.");
+
     public static Refusal Omitted(AccountId id, LimitPeriod period) => new(
         RefusalCode.AmbiguousRequest,
         $"The account '{id}' has a debit limit per {LimitPeriods.NameOf(period)}, which the new limits omit. Send it too, or name it in "

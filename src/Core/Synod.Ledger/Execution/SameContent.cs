@@ -79,6 +79,10 @@ internal static class SameContent
         return metadata is null || metadata.MayEqual(open.Metadata) ? null : "metadata";
     }
 
+    /// <summary>True if each debit limit of a command is one of those in an entry.</summary>
+    public static bool AreAmong(IReadOnlyList<DebitLimit> asked, ValueList<DebitLimit>? recorded) =>
+        recorded is not null && DebitLimit.InOrder(asked)!.All(recorded.Contains);
+
     /// <summary>True if a command to post matches the earlier posting.</summary>
     public static bool Posts(PostPending post, TransferList reserved, PendingPosted posted)
     {

@@ -11,6 +11,7 @@ internal sealed class TestShard
     private readonly Dictionary<TransactionId, KnownTransaction> _transactions = [];
     private readonly Dictionary<AccountId, Metadata?> _metadata = [];
     private readonly Dictionary<AccountId, Metadata?> _newestMetadata = [];
+    private readonly Dictionary<ulong, AccountChanged> _changes = [];
     private readonly Dictionary<TransactionId, AbortedAttempt> _aborts = [];
     private readonly ShardState _replica;
     private readonly Random _random = new(1);
@@ -61,7 +62,7 @@ internal sealed class TestShard
     /// <summary>What tiles would keep: a run of leaf hashes for each block.</summary>
     public List<Hash256> LeafHashes { get; } = [];
 
-    public History History => new(_transactions, _metadata, _aborts) { NewestMetadata = _newestMetadata };
+    public History History => new(_transactions, _metadata, _aborts) { NewestMetadata = _newestMetadata, ChangesAfterOpenings = _changes };
 
     public Outcome Do(Command command)
     {
@@ -171,8 +172,18 @@ internal sealed class TestShard
                     _metadata.Add(opened.Id, metadata);
                     _newestMetadata.Add(opened.Id, metadata);
                     break;
-                case AccountChanged { Metadata: not null } changed:
-                    _newestMetadata[changed.Id] = metadata;
+                case AccountChanged changed:
+                    // A change that begins a block belongs to no opening.
+                    if (i > 0)
+                    {
+                        _changes.Add(index, changed);
+                    }
+
+                    if (changed.Metadata is not null)
+                    {
+                        _newestMetadata[changed.Id] = metadata;
+                    }
+
                     break;
                 case TransactionEntry created:
                     _transactions.Add(created.Id, new KnownTransaction(created, index, metadata, null, null, null));

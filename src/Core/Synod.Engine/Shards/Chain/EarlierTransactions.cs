@@ -89,7 +89,8 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             }
         }
 
-        return (new History(transactions, metadata, aborts) { NewestMetadata = newest }, places);
+        var changes = needed is null ? null : await ChangesAfterOpeningsAsync(commands, state, cancellationToken);
+        return (new History(transactions, metadata, aborts) { NewestMetadata = newest, ChangesAfterOpenings = changes }, places);
     }
 
     /// <summary>
@@ -202,6 +203,47 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         }
 
         return needed;
+    }
+
+    // A repeated opening is compared with the debit limits that its account began with. They are in the block of the opening.
+    private async ValueTask<Dictionary<ulong, AccountChanged>> ChangesAfterOpeningsAsync(
+        IReadOnlyList<TakenCommands> commands, ShardState state, CancellationToken cancellationToken)
+    {
+        var changes = new Dictionary<ulong, AccountChanged>();
+        await foreach (var opening in blocks.ReadAheadAsync(OpeningsAskedWithLimits(commands, state), entry => entry, cancellationToken))
+        {
+            var row = (await blocks.OfEntryAsync(opening, cancellationToken)).Row;
+            var last = Math.Min(opening + History.MaxChangesAfterOpening, row.FirstIndex + (ulong)row.EntryCount - 1);
+            for (var entry = opening + 1; entry <= last; entry++)
+            {
+                // A large block is read in parts, and the entry may be in the next part.
+                var block = await blocks.OfEntryAsync(entry, cancellationToken);
+                if (block.Entry(entry) is AccountChanged change)
+                {
+                    changes[entry] = change;
+                }
+            }
+        }
+
+        return changes;
+    }
+
+    // Lists the opening entries of the existing accounts that the commands open with debit limits.
+    private static List<ulong> OpeningsAskedWithLimits(IReadOnlyList<TakenCommands> commands, ShardState state)
+    {
+        var openings = new List<ulong>();
+        foreach (var (source, first, count) in commands.Where(taken => !taken.Source.AreColumns))
+        {
+            for (var i = first; i < first + count; i++)
+            {
+                if (source[i] is OpenAccount { DebitLimits: not null } open && state.TryGetAccount(open.Id, out var account))
+                {
+                    openings.Add(account.OpenedAt);
+                }
+            }
+        }
+
+        return openings;
     }
 
     private static void AddNeeded(TakenCommands commands, List<TransactionId> ids)

@@ -68,6 +68,27 @@ internal sealed partial class BlockOverlay
     /// <summary>The metadata that this block opened an account with; null for every other account.</summary>
     public Metadata? FindMetadata(AccountId id) => _metadata.GetValueOrDefault(id);
 
+    /// <summary>The debit limits that an account began with, from the changes right after its opening; null for none.</summary>
+    public ValueList<DebitLimit>? FindFirstLimits(Account account, History history)
+    {
+        var end = Math.Min(account.OpenedAt + History.MaxChangesAfterOpening + 1, NextIndex);
+        ValueList<DebitLimit>? limits = null;
+        for (var index = account.OpenedAt + 1; index < end; index++)
+        {
+            var entry = account.OpenedAt >= firstIndex
+                ? entries[(int)(index - firstIndex)]
+                : history.ChangesAfterOpenings?.GetValueOrDefault(index);
+            if (entry is not AccountChanged change || change.Id != account.Id)
+            {
+                break;
+            }
+
+            limits = change.DebitLimits;
+        }
+
+        return limits;
+    }
+
     /// <summary>The newest metadata that this block gave an account; null for none.</summary>
     public Metadata? FindNewestMetadata(AccountId id) => _newMetadata.GetValueOrDefault(id) ?? FindMetadata(id);
 

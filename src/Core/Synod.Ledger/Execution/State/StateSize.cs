@@ -85,14 +85,14 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         var bytes = 0L;
         foreach (var account in opened)
         {
-            bytes += BytesOfAccount(account.Id, chart);
+            bytes += BytesOfAccount(account.Id, chart.DebitLimitsOf(account.Id));
         }
 
         // A scheduled grant has found its room when it was reserved.
         var given = (entry as TransactionEntry)?.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
         return bytes + (given * PerGrant) + entry switch
         {
-            AccountOpened account => BytesOfAccount(account.Id, chart),
+            AccountOpened when command is OpenAccount open => BytesOfAccount(open.Id, chart.DebitLimitsOf(open)),
             AccountChanged => inLimits,
             TransactionReserved reserved => BytesOfReservation(reserved.Id, reserved.Transfers) + inLimits,
             TransactionPrepared leg when command is PrepareTransaction { AddsReservation: true } =>
@@ -102,8 +102,8 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         };
     }
 
-    private static long BytesOfAccount(AccountId id, Chart chart) => PerAccount + id.AsSpan().Length
-        + (chart.DebitLimitsOf(id) is { } limits ? PerChangedAccount + (limits.Count * PerLimit) : 0);
+    private static long BytesOfAccount(AccountId id, ValueList<DebitLimit>? limits) => PerAccount + id.AsSpan().Length
+        + (limits is null ? 0 : PerChangedAccount + (limits.Count * PerLimit));
 
     // Each id is in memory twice while a snapshot for a shared index is written.
     private static long BytesOfReservation(TransactionId id, TransferList transfers)
