@@ -43,7 +43,7 @@ const NAMES = {
   'BatchItem.post': 'PostItem', 'BatchItem.void': 'VoidItem', 'BatchItem.reverse': 'ReverseItem', 'ReverseItem.pending': 'PendingRefund',
   'AccountChangeRequest.debitLimits': 'DebitLimit', 'AccountChangeRequest.thisPeriod': 'PeriodChange',
   'AccountSummary.debitLimits': 'DebitLimitUsage', 'Problem.debitLimit': 'AccountDebitLimit',
-  'CorrectRequest.transfers': 'CorrectedTransfer',
+  'AccountRequest.debitLimits': 'DebitLimit', 'CorrectRequest.transfers': 'CorrectedTransfer',
 };
 
 // Parameters that a client's user sees differently.

@@ -8,6 +8,7 @@ public partial interface ISynodClient
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.AccountConflict"/>: the id exists with other settings.</para>
     /// <para><see cref="ProblemCodes.AgainstChart"/>: the chart of accounts does not allow the account.</para>
+    /// <para><see cref="ProblemCodes.AmbiguousRequest"/>: a debit limit lacks <see cref="DebitLimit.CapsIncoming"/>.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The account may have been opened. Call again.</exception>
     /// <example>

@@ -34,6 +34,28 @@ public partial class Scenario
     });
 
     [ContractFact]
+    public Task An_account_is_opened_with_its_limits_and_a_repeat_keeps_later_ones() => RunAsync(Feature.Rules, async bank =>
+    {
+        const string Terms = """
+            "asset": "USD/2", "overdraft": "unlimited", "debitLimits": [
+              {"per": "month", "amount": "500", "startDay": 15, "warnAtPercents": [50, 80]},
+              {"per": "day", "amount": "100", "warnAtPercent": 80, "capsIncoming": true}]
+            """;
+        const string Eve = $$"""{"id": "my:eve", {{Terms}} }""";
+        await bank.PostAsync("accounts", Eve).Is(201, "revision=1", "debitLimits.*.amount=100 500");
+        await bank.PayAsync("my:1", 101, debit: "my:eve", credit: "my:bob").Refuses("422 debit-limit-exceeded");
+
+        await bank.PatchAsync("accounts/my:eve", """{"removeLimits": ["day"]}""").Is(200);
+        await bank.PostAsync("accounts", Eve).Is(200, "revision=2", "debitLimits.*.per=month");
+        await bank.PostAsync("accounts", Eve.Replace("500", "501", StringComparison.Ordinal)).Refuses("409 account-conflict");
+
+        await BatchAsync(bank, "", $$"""{"open": {"id": "my:fay", {{Terms}} } }""").Is(200, "results.0.status=201");
+        await bank.GetAsync("accounts/my:fay").Is(200, "debitLimits.*.amount=100 500");
+        await bank.PostAsync("accounts", Eve.Replace("month", "week", StringComparison.Ordinal)).IsMalformed("$.debitLimits[0].startDay");
+        await bank.PostAsync("accounts", Eve.Replace("\"day\"", "\"month\"", StringComparison.Ordinal)).IsMalformed("$.debitLimits");
+    });
+
+    [ContractFact]
     public Task A_limit_goes_only_by_name_and_caps_income_only_if_it_says_so() => RunAsync(Feature.Rules, async bank =>
     {
         const string Daily = """{"debitLimits": [{"per": "day", "amount": "9"}]}""";
@@ -78,6 +100,9 @@ public partial class Scenario
         var answer = await bank.PatchAsync(Ada, BothLimits);
 
         Assert.Matches(answer.Status == 200 ? "resetsAt" : "ledger-conflict.*does not support debitLimits", answer.Text);
+
+        var opened = await bank.PostAsync("accounts", """{"id": "my:eve", "asset": "USD/2", """ + BothLimits[1..]);
+        Assert.Matches(answer.Status == 200 ? "resetsAt" : "ledger-conflict.*does not support debitLimits", opened.Text);
 
         var correction = await bank.PayAsync("my:1", 5, PastLimits);
         Assert.Matches(correction.Status == 201 ? "posted" : "ledger-conflict.*does not support pastLimits", correction.Text);

@@ -32,6 +32,15 @@ public class OlderSiloTests
     }
 
     [Fact]
+    public void An_opening_is_refused_only_with_debit_limits()
+    {
+        var opening = new OpenAccount(Ada, Asset.Parse("EUR/2"));
+
+        AssertRefusesOnlyNewer(opening, opening with { DebitLimits = [new(LimitPeriod.Day, new Amount(5))] }, sent =>
+            _commands.FromSurrogate(_commands.ToSurrogate(sent) with { DebitLimits = null, LimitedId = null }));
+    }
+
+    [Fact]
     public void A_post_is_refused_only_with_a_condition() =>
         AssertRefusesOnlyNewer(new PostPending(Id, null), new PostPending(Id, null) { IfRemaining = Remaining }, sent =>
             _commands.FromSurrogate(_commands.ToSurrogate(sent) with { IfRemaining = null, ConditionalId = null }));

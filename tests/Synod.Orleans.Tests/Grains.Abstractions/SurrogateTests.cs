@@ -61,6 +61,7 @@ public class SurrogateTests
         new PendingTerms(null), new PendingTerms(60), new ChartView(Chart.None, IsComplete: true), new ChartRule("*"),
         new ChartRule("a:*") { Asset = Account.Asset, NormalSide = NormalSide.Debit, Overdraft = Overdraft.Unlimited, With = ["b"] },
         new OpenAccount(Account.Id, Account.Asset, NormalSide.Debit, Overdraft.Unlimited, Pairs),
+        new OpenAccount(Account.Id, Account.Asset) { DebitLimits = [new(LimitPeriod.Day, new Amount(5))] },
         new VoidPending(Id), new PostPending(Id, null), new PostPending(Id, null) { EffectiveAt = Noon },
         new ReverseTransaction(Id, TransactionId.Parse("t"), Pairs, default),
         new ReverseTransaction(Id, TransactionId.Parse("t"), Pairs, default) { EffectiveAt = Noon },

@@ -35,6 +35,10 @@ public sealed partial class AccessTests
         await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Post, Bank + "/transactions", With(""" "replaces": "small" """));
         await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Patch, Seller, """{"debitLimits": []}""");
         await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Patch, Seller, """{"debitLimits": []}""");
+        const string Opening = """{"id": "sellers:9", "asset": "USD/2", "debitLimits": [{"per": "day", "amount": "9999"}]}""";
+        await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, Bank + "/accounts", Opening);
+        await AssertAsync(HttpStatusCode.Forbidden, "sellers", HttpMethod.Post, Bank + "/batches",
+            $$"""{"items":[{"open":{{Opening}}}]}""");
         await AssertAsync(HttpStatusCode.Forbidden, "blind", HttpMethod.Get, Seller);
         var told = await AssertAsync(Refused, "sellers", HttpMethod.Post, Bank + "/transactions", large);
         Assert.Contains("of its limit of 75.31", told.GetProperty("detail").GetString(), StringComparison.Ordinal);

@@ -142,6 +142,20 @@ public sealed class LedgerClientTests : IAsyncLifetime, IDisposable
         Assert.Equal(("Day 1000", "Day 3000", "Day 3000"), (LimitsOf(opened.Value), LimitsOf(raised), LimitsOf(repeated.Value)));
     }
 
+    [Fact]
+    public async Task An_account_is_opened_with_its_own_limits_and_a_repeat_keeps_later_ones()
+    {
+        var limited = Agent with { DebitLimits = [PerDay(10)] };
+
+        var opened = await _shop.OpenAccountAsync(limited);
+        await _shop.ChangeAccountAsync(new(Agent.Id) { DebitLimits = [PerDay(30)] });
+        var repeated = await _shop.OpenAccountAsync(limited);
+        var other = await Assert.ThrowsAsync<SynodProblemException>(() => _shop.OpenAccountAsync(Agent with { DebitLimits = [PerDay(5)] }));
+
+        Assert.Equal(("Day 1000", "Day 3000"), (LimitsOf(opened.Value), LimitsOf(repeated.Value)));
+        Assert.Equal(ProblemCodes.AccountConflict, other.Problem.Code);
+    }
+
     private static DebitLimit PerDay(decimal euros) => new(LimitPeriod.Day, Euro.ToAmount(euros));
 
     private static string LimitsOf(AccountDetails account) =>

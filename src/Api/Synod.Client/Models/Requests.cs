@@ -13,12 +13,13 @@ internal sealed record NextMembersRequest(string Members, bool AfterStop);
 
 internal sealed record ClosingRequest(Timestamp Before);
 
-internal sealed record AccountRequest(AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata? Metadata)
+internal sealed record AccountRequest(
+    AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata? Metadata, IReadOnlyList<DebitLimit>? DebitLimits)
 {
     public static AccountRequest From(OpenAccount command)
     {
         ArgumentNullException.ThrowIfNull(command);
-        return new(command.Id, command.Asset, command.NormalSide, command.Overdraft, NoneAsNull(command.Metadata));
+        return new(command.Id, command.Asset, command.NormalSide, command.Overdraft, NoneAsNull(command.Metadata), command.DebitLimits);
     }
 
     public static Metadata? NoneAsNull(Metadata metadata)

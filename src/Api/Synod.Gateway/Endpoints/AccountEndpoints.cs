@@ -26,7 +26,7 @@ internal static class AccountEndpoints
                 Problems =
                 [
                     ProblemType.LedgerNotFound, ProblemType.AccountConflict, ProblemType.ShardFull, ProblemType.AgainstChart,
-                    ProblemType.OutcomeUnknown,
+                    ProblemType.AmbiguousRequest, ProblemType.UpgradeIncomplete, ProblemType.OutcomeUnknown,
                 ],
             });
         routes.MapGet("/v1/ledgers/{ledger}/accounts", ReadAsync).Produces<Client.AccountList>().Document(new()

@@ -19,7 +19,9 @@ internal static class AccountInput
             .Optional("overdraft", FieldTypes.Overdraft, (account, limit) => account with { Overdraft = limit },
                 "How far its balance may go below zero, in minor units, or unlimited. Default: 0.")
             .Optional("metadata", FieldTypes.Metadata, (account, pairs) => account with { Metadata = pairs },
-                "At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.");
+                "At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.")
+            .Optional("debitLimits", LimitInput.Limits, (account, limits) => account with { DebitLimits = limits },
+                "The most that may be debited per day, week and month. For other periods, it gets those of its rule in the chart.");
 
     public static readonly FieldTable<ChangeAccount> Change =
         new FieldTable<ChangeAccount>("A change of an account. Each given field is replaced as a whole, and the others stay.")
@@ -40,6 +42,17 @@ internal static class AccountInput
                 new("thisPeriod", LimitInput.ThisPeriod, "An extra amount or a reset for one limit's present period. It needs revision."),
                 (change, ref json, ref fields, at, _) => change with { ThisPeriod = LimitInput.ReadThisPeriod(ref json, ref fields, at) });
 
+    public static OpenAccount ReadOpening(ref Utf8JsonReader json, InputErrors errors)
+    {
+        var account = new OpenAccount(default, default, NormalSide.Credit, Overdraft.None, Metadata.None);
+        if (Opening.TryRead(ref json, errors, ref account, out var fields))
+        {
+            CheckLimits(account.DebitLimits, ref fields);
+        }
+
+        return account;
+    }
+
     public static ChangeAccount ReadChange(ref Utf8JsonReader json, InputErrors errors, AccountId account)
     {
         var change = new ChangeAccount(account, null);
@@ -54,17 +67,21 @@ internal static class AccountInput
             errors.Add(CommandSyntax.NothingToChange);
         }
 
-        // A limit with an error has no meaningful period.
-        if (errors.Count == 0 && change.DebitLimits is { } limits && DebitLimit.ProblemOf(limits) is { } ofLimits)
-        {
-            fields.Refuse("debitLimits", ofLimits);
-        }
-
+        CheckLimits(change.DebitLimits, ref fields);
         if (errors.Count == 0 && CommandSyntax.Problem(change) is { } problem)
         {
             fields.Refuse(change.ThisPeriod is null ? "removeLimits" : "thisPeriod", problem);
         }
 
         return change;
+    }
+
+    private static void CheckLimits(IReadOnlyList<DebitLimit>? limits, ref JsonFields fields)
+    {
+        // A limit with an error has no meaningful period.
+        if (!fields.Errors.Any && limits is not null && DebitLimit.ProblemOf(limits) is { } problem)
+        {
+            fields.Refuse("debitLimits", problem);
+        }
     }
 }

@@ -13,8 +13,7 @@ internal sealed class AccountReader : ItemReader<OpenAccount>
 
     public override string? Read(ref Utf8JsonReader json, InputErrors errors)
     {
-        var account = new OpenAccount(default, default, NormalSide.Credit, Overdraft.None, Metadata.None);
-        account = AccountInput.Opening.Read(ref json, errors, account);
+        var account = AccountInput.ReadOpening(ref json, errors);
         if (!errors.Any)
         {
             _accounts.Add(account);

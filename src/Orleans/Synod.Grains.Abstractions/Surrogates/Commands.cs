@@ -2,9 +2,11 @@ using Riok.Mapperly.Abstractions;
 
 namespace Synod.Grains.Surrogates;
 
-[GenerateSerializer, Immutable, Alias("synod.OpenAccount")]
+// With DebitLimits, only LimitedId has the id, so that a silo without these fields refuses the command.
+[GenerateSerializer, Immutable, Alias("synod.OpenAccount"), OmitDefaultMemberValues]
 internal record struct OpenAccountSurrogate(
-    AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata Metadata);
+    AccountId Id, Asset Asset, NormalSide NormalSide, Overdraft Overdraft, Metadata Metadata, DebitLimit[]? DebitLimits,
+    [property: MapperIgnore] AccountId? LimitedId);
 
 // TransfersPastLimits repeats the transfers to say PastLimits. Grain state of 1.10 and earlier may have the transfers only there, or only
 // in Granting, Successor or ConditionalSuccessor. The last two are no longer written.
@@ -87,8 +89,14 @@ internal sealed partial class CommandConverters :
     IGeneratedConverter<StateBalance, StateBalanceSurrogate>,
     IGeneratedConverter<StateClosedBalance, StateClosedBalanceSurrogate>
 {
-    public partial OpenAccount FromSurrogate(OpenAccountSurrogate surrogate);
-    public partial OpenAccountSurrogate ToSurrogate(OpenAccount value);
+    public OpenAccount FromSurrogate(OpenAccountSurrogate surrogate) => Map(surrogate with { Id = surrogate.LimitedId ?? surrogate.Id });
+
+    private partial OpenAccount Map(OpenAccountSurrogate surrogate);
+
+    public OpenAccountSurrogate ToSurrogate(OpenAccount value) =>
+        value.DebitLimits is null ? Map(value) : Map(value) with { Id = default, LimitedId = value.Id };
+
+    private partial OpenAccountSurrogate Map(OpenAccount value);
 
     public ChangeAccount FromSurrogate(ChangeAccountSurrogate surrogate)
     {

@@ -84,7 +84,8 @@ public class AccountTests(QuietHost quiet) : IClassFixture<QuietHost>
         var problem = await response.ProblemAsync(400, "malformed-request");
         Assert.Equal(
             """
-            [{"path":"$.color","message":"Unknown field 'color'. This object takes id, asset, normalSide, overdraft, metadata."},
+            [{"path":"$.color",
+            "message":"Unknown field 'color'. This object takes id, asset, normalSide, overdraft, metadata, debitLimits."},
             {"path":"$.asset","message":"Give the field 'asset' only once."},
             {"path":"$.id",
             "message":"The field 'id' is required. An account id must be a string of 1 to 128 characters (A-Z a-z 0-9 : _ - . /)."},

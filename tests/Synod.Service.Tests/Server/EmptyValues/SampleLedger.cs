@@ -38,8 +38,10 @@ internal sealed partial class SampleLedger(HttpClient http)
         }
 
         var (_, accounts) = await AskAsync(HttpMethod.Get, Route + "/accounts");
+        var (_, limited) = await AskAsync(HttpMethod.Get, Route + "/accounts?limitUsedPercent=0");
         var (_, list) = await AskAsync(HttpMethod.Get, Route + "/transactions");
-        var effect = Varying().Replace(response.ToJsonString() + accounts.ToJsonString() + list.ToJsonString(), "?");
+        var ledger = accounts.ToJsonString() + limited.ToJsonString() + list.ToJsonString();
+        var effect = Varying().Replace(response.ToJsonString() + ledger, "?");
 
         // Only a refused write leaves its ledger for the next one.
         _resetsAt = null;

@@ -39,6 +39,8 @@ internal static class WriteSamples
     private static readonly (string Kind, WriteSample Sample)[] Items =
     [
         ("open", new("OpenAccounts", "{'id': 'eve', 'asset': 'EUR/2', 'normalSide': 'debit', 'overdraft': '5', 'metadata': {'k': 'v'}}")),
+        ("open", new("OpenAccounts", $"{{'id': 'eve', 'asset': 'EUR/2', 'debitLimits': [{Limit}]}}")),
+        ("open", new("OpenAccounts", $"{{'id': 'eve', 'asset': 'EUR/2', {Thresholds}}}")),
         ("submit", Submit($"{Pay}, {Notes}, 'effectiveAt': '2025', 'bounds': [{{'account': 'ada', 'atLeast': '1', 'atMost': '99999'}}]")),
         ("submit", Submit($"{Pay}, 'pending': {{'timeout': 600}}, 'replaces': 'order', 'ifRemaining': ['600']")),
         ("submit", Submit($"{Pay}, 'pending': {{'postAt': '2099'}}, 'replaces': 'order'")),
