@@ -31,14 +31,18 @@ internal static class AccountCommands
             "How far the balance may fall below zero, such as 100.00 or 100USD. Default: 0.",
             ParseOverdraft, () => "0");
         var metadata = MetadataOption.Create();
+        var limits = new OpeningLimitOptions();
         var command = new Command("open", "Open an account. Repeating the command changes nothing.")
         {
-            id, options.Ledger, asset, side, overdraft, metadata, options.MinorUnits,
+            id, options.Ledger, asset, side, overdraft, metadata, limits.Limits, limits.CapsIncoming, options.MinorUnits,
         };
         return options.Online(command).Does(options, async session =>
         {
             var limit = session.Get(overdraft)(session.Get(asset), session.InMinorUnits);
-            var account = new OpenAccount(session.Get(id), session.Get(asset), session.Get(side), limit, session.MetadataOf(metadata));
+            var account = new OpenAccount(session.Get(id), session.Get(asset), session.Get(side), limit, session.MetadataOf(metadata))
+            {
+                DebitLimits = limits.LimitsOf(session, session.Get(asset)),
+            };
             var written = await session.Client.OpenAccountAsync(session.Ledger, account, session.Cancel);
             await ShowAsync(session, written.Value);
         });

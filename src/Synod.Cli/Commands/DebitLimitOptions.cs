@@ -144,7 +144,7 @@ internal sealed class DebitLimitOptions
         }
     }
 
-    private static void RequireDistinct(Option option, IEnumerable<LimitPeriod> periods)
+    public static void RequireDistinct(Option option, IEnumerable<LimitPeriod> periods)
     {
         if (periods.GroupBy(period => period).FirstOrDefault(same => same.Count() > 1) is { } repeated)
         {

@@ -47,6 +47,20 @@ public sealed class DebitLimitTests : IDisposable
     }
 
     [Fact]
+    public async Task An_account_is_opened_with_its_limits()
+    {
+        const string Open = "account open eve --asset EUR/2 --normal-side debit --debit-limit day=10.00";
+        await using var app = await StartAsync();
+
+        Assert.Matches("needs an amount", await RefusalAsync(app.Url, $"{Open} --debit-limit week=none", ExitCode.Usage));
+        Assert.Matches("at most one", await RefusalAsync(app.Url, $"{Open} --debit-limit day=2.00", ExitCode.Usage));
+        Assert.Matches("--caps-incoming", await RefusalAsync(app.Url, Open));
+        var opened = await RunAsync(app.Url, $"{Open} --debit-limit week=20.00,start=7 --caps-incoming");
+
+        Assert.Matches("(?s)day limit +10.00 EUR.*week limit +20.00 EUR.*starts on Sunday", opened.Out);
+    }
+
+    [Fact]
     public async Task Limits_are_removed_and_mistyped_ones_change_nothing()
     {
         await using var app = await StartAsync();
