@@ -8,7 +8,8 @@ internal sealed class PaymentTable(DbContext db, CancellationToken stop)
     /// <summary>The most rows of one statement. SQL Server takes about 2,000 parameters.</summary>
     public const int BatchSize = 500;
 
-    private IQueryable<PaymentRow> Rows => db.Set<PaymentRow>().AsNoTracking();
+    // A filter that the application gives to all its entities, as for tenants, would hide committed payments from the sweeper.
+    private IQueryable<PaymentRow> Rows => db.Set<PaymentRow>().IgnoreQueryFilters().AsNoTracking();
 
     private IQueryable<PaymentRow> Due => Rows.Where(row => row.State == PaymentState.Due);
 

@@ -18,6 +18,7 @@ public static class SynodDbContextExtensions
         ArgumentNullException.ThrowIfNull(modelBuilder);
         var table = modelBuilder.Entity<PaymentRow>();
         table.ToTable("SynodPayments");
+        table.HasChangeTrackingStrategy(ChangeTrackingStrategy.Snapshot);
         table.Property(row => row.Id).HasMaxLength(IdLength).ValueGeneratedNever();
         table.Property(row => row.Attempt).HasMaxLength(IdLength).IsRequired();
         table.Property(row => row.Ledger).HasMaxLength(LedgerName.MaxLength);

@@ -56,7 +56,8 @@ internal sealed class ShopDatabase(string connection, Scratch? folder) : IDispos
     public async Task<Backup> ReadAsync()
     {
         await using var db = Open();
-        return new Backup(await db.Purchases.AsNoTracking().ToListAsync(), await db.Set<PaymentRow>().AsNoTracking().ToListAsync());
+        var rows = await db.Set<PaymentRow>().IgnoreQueryFilters().AsNoTracking().ToListAsync();
+        return new Backup(await db.Purchases.AsNoTracking().ToListAsync(), rows);
     }
 
     public async Task<Purchase?> FindAsync(string id)
@@ -70,7 +71,7 @@ internal sealed class ShopDatabase(string connection, Scratch? folder) : IDispos
     {
         await using var db = Open();
         await db.Purchases.ExecuteDeleteAsync();
-        await db.Set<PaymentRow>().ExecuteDeleteAsync();
+        await db.Set<PaymentRow>().IgnoreQueryFilters().ExecuteDeleteAsync();
         db.Purchases.AddRange(backup.Purchases);
         db.Set<PaymentRow>().AddRange(backup.Rows);
         await db.SaveChangesAsync();

@@ -18,5 +18,8 @@ internal sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(optio
     {
         modelBuilder.AddSynodPayments();
         modelBuilder.Entity<Purchase>().Property(purchase => purchase.IsRefunded).IsConcurrencyToken();
+
+        // As an application's filter for tenants would, this hides all rows outside a request.
+        modelBuilder.Entity<PaymentRow>().HasQueryFilter(row => row.Ledger == "none");
     }
 }
