@@ -41,7 +41,7 @@ internal sealed class PaymentSender(PaymentRuntime runtime, ISynodClient client,
             return;
         }
 
-        var needsFunds = row.Reservation is not { } attempt || PaymentRules.HasMovedNothing(await FindAsync(attempt));
+        var needsFunds = row.Reservation is not { } attempt || await HasMovedNothingAsync(attempt);
         if (await (needsFunds ? SubmitAsync(row.ToCommand()) : SendAsync(row)) is { } refusal)
         {
             throw refusal;
@@ -53,6 +53,18 @@ internal sealed class PaymentSender(PaymentRuntime runtime, ISynodClient client,
 
     public Task<TransactionDetails?> FindAsync(TransactionId id) => client.FindTransactionAsync(ledger, id, cancellationToken: stop);
 
+    // True if a reservation is lost, or was released without a capture, so that paying without it does not pay twice.
+    private async Task<bool> HasMovedNothingAsync(TransactionId attempt)
+    {
+        if (await FindAsync(attempt) is not { } reservation)
+        {
+            return true;
+        }
+
+        var captures = client.ListTransactionsAsync(ledger, new TransactionQuery { PartOf = attempt }, cancellationToken: stop);
+        return new Effect(EffectKind.Voided, attempt).IsIn(reservation) && !await captures.AnyAsync(stop);
+    }
+
     // A replacement leaves exactly the transaction that a plain call would have made. But the ledger decides it anew, so a bound, a
     // changed chart or a payer on another shard can refuse it, and a consortium always does. None of these can refuse a capture.
     private async Task<SynodProblemException?> PayFromAsync(TransactionId attempt, SubmitTransaction payment)
@@ -62,10 +74,15 @@ internal sealed class PaymentSender(PaymentRuntime runtime, ISynodClient client,
         {
             refusal = await CaptureAsync(attempt, payment);
         }
-
-        if (refusal is null)
+        else if (payment.Bounds is not null && refusal?.Problem.Code is (ProblemCodes.OutOfBounds or ProblemCodes.TransactionConflict))
         {
-            return null;
+            // The reservation has met the bounds. A conflict arises when this step is sent again.
+            refusal = await SubmitAsync(payment with { Replaces = attempt, Bounds = null });
+        }
+
+        if (refusal is null || PaymentRules.IsLedgerGone(refusal.Problem))
+        {
+            return refusal;
         }
 
         // A pending payment cannot be captured, so it is reserved anew. If the ledger has the id, the plain call is only a retry.

@@ -207,6 +207,59 @@ public class SaveTests
     }
 
     [Fact]
+    public async Task A_pending_payment_keeps_its_money_if_its_bound_fails_after_the_commit()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        await shop.TopUpAsync("ada", 30);
+        var bound = new Bound(Shop.WalletOf("ada"), AtLeast: new Amount(5));
+        app.AtFirst(Step.Committed, () => shop.Staff.SubmitAsync(Shop.Books, Shop.PaymentOf("ada", 5) with { Id = Shop.Id("tip") }));
+
+        await app.BuyAsync(Ada with { Pending = new PendingTerms(TimeSpan.FromHours(1)), Bounds = [bound] });
+
+        Assert.Equal(Ada.Id, await shop.FindPendingAsync());
+        Assert.Equal("25 0", await shop.ReadWalletAsync("ada"));
+
+        // Another instance sends the row again.
+        await using var other = new ShopInstance(shop);
+        await other.Payments.SweepAsync();
+        Assert.Empty(await other.Payments.ListRefusedAsync());
+    }
+
+    // The payer on the other shard lacks the funds for a replacement. So the payment is captured, or reserved anew if it is pending.
+    [Theory]
+    [InlineData(false, "0 0")]
+    [InlineData(true, "25 0")]
+    public async Task Payers_on_two_of_four_shards_need_their_money_once(bool isPending, string wallet)
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        var ledger = LedgerName.Parse("sharded");
+        var layout = new ShardLayout(4);
+        var friend = Enumerable.Range(1, 100).Select(number => $"friend-{number}")
+            .First(name => layout.ShardOf(Shop.WalletOf(name)) != layout.ShardOf(Shop.WalletOf("ada")));
+        await shop.CreateLedgerAsync(ledger, layout.Shards);
+        await shop.TopUpAsync("ada", ledger: ledger);
+        await shop.TopUpAsync(friend, ledger: ledger);
+        var payment = Ada with
+        {
+            Transfers = [Ada.Transfers[0], Shop.PaymentOf(friend).Transfers[0]],
+            Pending = isPending ? new PendingTerms(TimeSpan.FromHours(1)) : null,
+        };
+
+        await app.BuyAsync(payment, ledger);
+
+        var paid = await shop.Staff.ReadTransactionAsync(ledger, Ada.Id);
+        Assert.Equal(isPending, paid.PartOf is null);
+
+        // Another instance sends the row again.
+        await using var other = new ShopInstance(shop);
+        await other.Payments.SweepAsync();
+        Assert.Empty(await other.Payments.ListRefusedAsync());
+        Assert.Equal((wallet, wallet), (await shop.ReadWalletAsync("ada", ledger), await shop.ReadWalletAsync(friend, ledger)));
+    }
+
+    [Fact]
     public async Task A_void_does_not_overtake_a_capture_that_an_outage_has_held_back()
     {
         await using var shop = await Shop.CreateAsync();

@@ -145,6 +145,46 @@ public class SweeperTests
     }
 
     [Fact]
+    public async Task A_reservation_that_staff_have_captured_in_part_is_not_repeated_in_full()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        await DieAsync(shop, "ada", Step.Committed);
+        await shop.TopUpAsync("ada");
+        var attempt = await shop.FindPendingAsync();
+        await shop.Staff.CaptureAsync(Shop.Books, new CapturePending(Shop.Id("part"), attempt, [new Amount(10)]));
+        await shop.Staff.VoidAsync(Shop.Books, attempt);
+        await app.Payments.SweepAsync();
+        var refused = Assert.Single(await app.Payments.ListRefusedAsync());
+
+        await Assert.ThrowsAsync<SynodProblemException>(() => app.Payments.RepeatAsync(refused));
+
+        Assert.Equal("40 40", await shop.ReadWalletAsync("ada"));
+    }
+
+    [Fact]
+    public async Task A_payment_whose_ledger_is_gone_is_refused_and_can_be_dismissed()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        await using var dying = new ShopInstance(shop);
+        var tenant = LedgerName.Parse("tenant-1");
+        await shop.CreateLedgerAsync(tenant);
+        await shop.TopUpAsync("ada", ledger: tenant);
+        dying.DieAtFirst(Step.Committed);
+        Assert.NotNull(await Record.ExceptionAsync(() => dying.BuyAsync(Ada, tenant)));
+        await shop.RestoreLedgerAsync(backup: 0);
+
+        await app.Payments.SweepAsync();
+
+        var refused = Assert.Single(await app.Payments.ListRefusedAsync());
+        Assert.Equal(ProblemCodes.LedgerNotFound, refused.Refusal!.Code);
+        await app.Payments.DismissAsync(refused);
+        await app.Payments.SweepAsync();
+        Assert.Equal(HealthStatus.Healthy, await app.CheckHealthAsync());
+    }
+
+    [Fact]
     public async Task A_wrong_key_is_no_refusal_and_shows_as_overdue()
     {
         await using var shop = await Shop.CreateAsync();

@@ -42,7 +42,7 @@ internal static class PaymentRules
     public static SubmitTransaction ReservationOf(SubmitTransaction payment, TransactionId attempt) => payment with
     {
         Id = attempt,
-        Pending = new PendingTerms(TimeoutSeconds: (long)Timing.ReservationTimeout.TotalSeconds),
+        Pending = new PendingTerms(Timing.ReservationTimeout),
         Metadata = Metadata.None,
     };
 
@@ -61,9 +61,8 @@ internal static class PaymentRules
     /// <summary>True if the refusal of a replacement says that staff or the timeout have changed the reservation.</summary>
     public static bool WasEndedByOthers(Problem refusal) => IsReleased(refusal) || refusal.Code == ProblemCodes.RemainingChanged;
 
-    /// <summary>True if a reservation is lost, voided or expired, so that paying without it does not pay twice.</summary>
-    public static bool HasMovedNothing(TransactionDetails? reservation) =>
-        reservation is null || new Effect(EffectKind.Voided, reservation.Id).IsIn(reservation);
+    /// <summary>True if the refusal says that the ledger is purged, or does not exist.</summary>
+    public static bool IsLedgerGone(Problem refusal) => refusal.Code is ProblemCodes.LedgerNotFound or ProblemCodes.LedgerDeleted;
 
     /// <summary>Returns an exception that says better why a save has failed; null if the failure says it best.</summary>
     /// <param name="unsaved">The rows of the save.</param>

@@ -120,7 +120,7 @@ internal sealed partial class LedgerWatch(PaymentRuntime runtime)
                 .Select(pending => pending.Id)
                 .ToListAsync(stop);
         }
-        catch (SynodProblemException e) when (e.Problem.Code is ProblemCodes.LedgerNotFound or ProblemCodes.LedgerDeleted)
+        catch (SynodProblemException e) when (PaymentRules.IsLedgerGone(e.Problem))
         {
             return [];
         }

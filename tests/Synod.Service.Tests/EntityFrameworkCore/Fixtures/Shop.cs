@@ -54,10 +54,10 @@ internal sealed class Shop : IAsyncDisposable
 
     public static ReverseTransaction RefundOf(string customer) => new(Id($"{customer}-refund"), reverses: Id(customer));
 
-    public async Task CreateLedgerAsync(LedgerName name)
+    public async Task CreateLedgerAsync(LedgerName name, int shards = 1)
     {
         var euro = Asset.Parse("EUR/2");
-        await _ledger.Client.CreateLedgerAsync(name);
+        await _ledger.Client.CreateLedgerAsync(name, shards);
         await _ledger.Client.SetChartAsync(
             name,
             [
