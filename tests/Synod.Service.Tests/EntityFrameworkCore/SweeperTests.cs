@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -32,6 +33,33 @@ public class SweeperTests
         await service.StopAsync(CancellationToken.None);
 
         Assert.Equal(("0 0", "25 25"), (await shop.ReadWalletAsync("ada"), await shop.ReadWalletAsync("bob")));
+    }
+
+    [Fact]
+    public async Task The_hosted_service_is_background_work_and_the_callback_is_not()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await DieAsync(shop, "ada", Step.Committed);
+        await shop.Staff.VoidAsync(Shop.Books, await shop.FindPendingAsync());
+        var inLoop = new TaskCompletionSource<bool>();
+        var inCallback = new TaskCompletionSource<bool>();
+        await using var app = new ShopInstance(shop, new() { OnRefused = (_, _, _) => NoteAsync(inCallback) });
+        app.AtFirst(Step.Request, () => NoteAsync(inLoop));
+        var service = app.Services.GetServices<IHostedService>().OfType<SweeperService>().Single();
+
+        await service.StartAsync(CancellationToken.None);
+        await Eventually.TrueAsync(() =>
+        {
+            shop.Time.Advance(TimeSpan.FromSeconds(4));
+            return Task.FromResult(inCallback.Task.IsCompleted);
+        });
+        await service.StopAsync(CancellationToken.None);
+
+        Assert.True(await inLoop.Task);
+        Assert.False(await inCallback.Task);
+
+        static Task<bool> NoteAsync(TaskCompletionSource<bool> isBackground) =>
+            Task.FromResult(isBackground.TrySetResult(BackgroundTrace.Contains(Activity.Current)));
     }
 
     [Fact]

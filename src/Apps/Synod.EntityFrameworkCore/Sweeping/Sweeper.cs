@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Synod.EntityFrameworkCore;
@@ -109,13 +110,19 @@ internal sealed partial class Sweeper(PaymentRuntime runtime, LedgerWatch watch,
 
     private async Task ReportAsync(PaymentSession session, PaymentRow row, CancellationToken stop)
     {
-        await using var own = runtime.Open(stop);
-        if (runtime.Options.OnRefused is { } callback && await callback(row.ToDifference(), own.Services, stop))
+        var isHandled = await CallBackAsync(row, stop);
+        await (isHandled ? session.Table.MarkHandledAsync(row) : session.Table.MarkReportedAsync(row));
+    }
+
+    private async Task<bool> CallBackAsync(PaymentRow row, CancellationToken stop)
+    {
+        // The application's code is no background work.
+        if (BackgroundTrace.Contains(Activity.Current))
         {
-            await session.Table.MarkHandledAsync(row);
-            return;
+            Activity.Current = null;
         }
 
-        await session.Table.MarkReportedAsync(row);
+        await using var own = runtime.Open(stop);
+        return runtime.Options.OnRefused is { } callback && await callback(row.ToDifference(), own.Services, stop);
     }
 }

@@ -12,6 +12,7 @@ internal sealed class SweeperService(PaymentRuntime runtime, Sweeper sweeper) : 
     // The first round waits too, since the application may still be creating its tables.
     private async Task RepeatAsync(TimeSpan period, Func<Task> round, CancellationToken stop)
     {
+        BackgroundTrace.Begin();
         using var timer = new PeriodicTimer(period, runtime.Time);
         try
         {
