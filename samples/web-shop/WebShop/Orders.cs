@@ -38,7 +38,7 @@ public static class Orders
         var transfer = new Transfer(Books.WalletOf(order.Customer), Books.Sales, Books.Euro.ToAmount(order.Price));
         var reservation = new SubmitTransaction(order.Payment, transfer)
         {
-            Pending = new PendingTerms(TimeoutSeconds: 7 * 24 * 60 * 60),
+            Pending = new PendingTerms(TimeSpan.FromDays(7)),
             Reference = order.Reference,
             Metadata = Metadata.Of(("item", order.Item)),
         };
@@ -72,11 +72,11 @@ public static class Orders
             : Refuse(order);
     }
 
-    private static async Task<Results<Accepted, ProblemHttpResult>> RefundAsync(Guid id, ShopDb db, ISynodClient ledger)
+    private static async Task<Results<Accepted, ProblemHttpResult>> RefundAsync(Guid id, ShopDb db, LedgerClient books)
     {
         var order = await db.Orders.FindAsync(id);
         return order is { Status: OrderStatus.PartlyPaid or OrderStatus.Paid }
-            ? await ChangeAsync(db, order, OrderStatus.Refunding, await Refunds.PlanAsync(ledger, order))
+            ? await ChangeAsync(db, order, OrderStatus.Refunding, await Refunds.PlanAsync(books, order))
             : Refuse(order);
     }
 

@@ -6,10 +6,10 @@ namespace WebShop;
 public static class Refunds
 {
     /// <summary>Reverses all charges of an order. Staff may have captured in parts, corrected a charge or undone a refund.</summary>
-    public static async Task<Command[]> PlanAsync(ISynodClient ledger, Order order)
+    public static async Task<Command[]> PlanAsync(LedgerClient books, Order order)
     {
-        var all = await ledger.ListTransactionsAsync(Books.Name, new() { OriginalReference = order.Reference })
-            .UnionBy(ledger.ListTransactionsAsync(Books.Name, new() { Reference = order.Reference }), one => one.Id)
+        var all = await books.ListTransactionsAsync(new() { OriginalReference = order.Reference })
+            .UnionBy(books.ListTransactionsAsync(new() { Reference = order.Reference }), one => one.Id)
             .ToDictionaryAsync(one => one.Id);
         return
         [

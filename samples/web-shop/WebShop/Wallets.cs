@@ -19,13 +19,13 @@ public static class Wallets
         app.MapPut("/wallets/{customer}/top-ups/{id}", TopUpAsync);
     }
 
-    private static async Task<Wallet> ReadAsync(int customer, ISynodClient ledger)
+    private static async Task<Wallet> ReadAsync(int customer, LedgerClient books)
     {
-        var account = await ledger.FindAccountAsync(Books.Name, Books.WalletOf(customer));
+        var account = await books.FindAccountAsync(Books.WalletOf(customer));
         return new Wallet(Books.Euro.ToDecimal(account?.Balance ?? 0), Books.Euro.ToDecimal(account?.Available ?? 0));
     }
 
-    private static async Task<Results<NoContent, ProblemHttpResult>> TopUpAsync(int customer, Guid id, TopUp topUp, ISynodClient ledger)
+    private static async Task<Results<NoContent, ProblemHttpResult>> TopUpAsync(int customer, Guid id, TopUp topUp, LedgerClient books)
     {
         if (topUp.Amount is <= 0 or > 10_000 || topUp.Amount != decimal.Round(topUp.Amount, Books.Euro.Scale))
         {
@@ -33,7 +33,7 @@ public static class Wallets
         }
 
         var transfer = new Transfer(Debit: Books.Bank, Credit: Books.WalletOf(customer), Books.Euro.ToAmount(topUp.Amount));
-        await ledger.SubmitAsync(Books.Name, new SubmitTransaction(TransactionId.Parse($"top-up-{id}"), transfer));
+        await books.SubmitAsync(new SubmitTransaction(TransactionId.Parse($"top-up-{id}"), transfer));
         return TypedResults.NoContent();
     }
 }
