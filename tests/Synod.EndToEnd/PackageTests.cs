@@ -18,6 +18,9 @@ public sealed class PackageTests(PackedPackages packages) : IClassFixture<Packed
             "Ada owes after the refund: 95.00", await packages.RunAsync("dotnet", "run", "--project", "marketplace"),
             StringComparison.Ordinal);
 
+        packages.CopySample("assistant");
+        await packages.RunAsync("dotnet", "build", "assistant");
+
         packages.CopySample("web-shop");
         Assert.Matches("Failed: +0, Passed: +[1-9]", await packages.RunAsync("dotnet", "test", Path.Combine("web-shop", "WebShop.Tests")));
     }
