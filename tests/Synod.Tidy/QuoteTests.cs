@@ -12,6 +12,7 @@ public partial class QuoteTests
     [Theory]
     [InlineData("README.md")]
     [InlineData("docs/quickstart.md")]
+    [InlineData("docs/guides/billing.md")]
     [InlineData("docs/guides/chat-budget.md")]
     [InlineData("docs/guides/credits.md")]
     [InlineData("docs/guides/dotnet.md")]
