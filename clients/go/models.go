@@ -1311,6 +1311,9 @@ type AccountRequest struct {
 
 	// At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it.
 	Metadata map[string]string `json:"metadata,omitzero"`
+
+	// The most that may be debited per day, week and month. For other periods, it gets those of its rule in the chart.
+	DebitLimits []DebitLimit `json:"debitLimits,omitzero"`
 }
 
 // ChartRequest: A chart of accounts.
@@ -1601,6 +1604,12 @@ type SettleRequest struct {
 
 	// The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now.
 	EffectiveAt When `json:"effectiveAt,omitzero"`
+
+	// The reference of the charge, which is then always a new transaction. It cannot be erased. Default: the reservation's.
+	Reference string `json:"reference,omitzero"`
+
+	// The metadata of the charge, which is then always a new transaction.
+	Metadata map[string]string `json:"metadata,omitzero"`
 }
 
 // CorrectedTransfer: An amount that the order should have charged.

@@ -1067,6 +1067,8 @@ export interface AccountRequest {
   overdraft?: bigint | 'unlimited' | null;
   /** At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it. */
   metadata?: Record<string, string> | null;
+  /** The most that may be debited per day, week and month. For other periods, it gets those of its rule in the chart. */
+  debitLimits?: readonly DebitLimit[] | null;
 }
 
 /** A chart of accounts. */
@@ -1301,6 +1303,10 @@ export interface SettleRequest {
   workIsDone?: boolean | null;
   /** The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now. */
   effectiveAt?: When | null;
+  /** The reference of the charge, which is then always a new transaction. It cannot be erased. Default: the reservation's. */
+  reference?: string | null;
+  /** The metadata of the charge, which is then always a new transaction. */
+  metadata?: Record<string, string> | null;
 }
 
 /** An amount that the order should have charged. */

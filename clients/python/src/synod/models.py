@@ -1262,6 +1262,8 @@ class AccountRequest:
     """How far its balance may go below zero, in minor units, or unlimited. Default: 0."""
     metadata: Mapping[str, str] | None = None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
+    debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None = None
+    """The most that may be debited per day, week and month. For other periods, it gets those of its rule in the chart."""
 
 
 class AccountOptions(TypedDict, total=False):
@@ -1273,6 +1275,8 @@ class AccountOptions(TypedDict, total=False):
     """How far its balance may go below zero, in minor units, or unlimited. Default: 0."""
     metadata: Mapping[str, str] | None
     """At most 64 pairs and 4,096 bytes. The chain holds only a salted hash of it."""
+    debit_limits: Sequence[DebitLimit | DebitLimitUsage] | None
+    """The most that may be debited per day, week and month. For other periods, it gets those of its rule in the chart."""
 
 
 @dataclass(kw_only=True, slots=True)
@@ -1668,6 +1672,10 @@ class SettleRequest:
     """True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft."""
     effective_at: When | None = None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+    reference: str | None = None
+    """The reference of the charge, which is then always a new transaction. It cannot be erased. Default: the reservation's."""
+    metadata: Mapping[str, str] | None = None
+    """The metadata of the charge, which is then always a new transaction."""
 
 
 class SettleOptions(TypedDict, total=False):
@@ -1681,6 +1689,10 @@ class SettleOptions(TypedDict, total=False):
     """True to charge more than is reserved regardless of funds, debit limits and freezes. It needs past-overdraft."""
     effective_at: When | None
     """The effective date: RFC 3339, or a day of the ledger such as 2026-01-31, not in the future. Default: now."""
+    reference: str | None
+    """The reference of the charge, which is then always a new transaction. It cannot be erased. Default: the reservation's."""
+    metadata: Mapping[str, str] | None
+    """The metadata of the charge, which is then always a new transaction."""
 
 
 @dataclass(kw_only=True, slots=True)
