@@ -119,9 +119,9 @@ public sealed class Chart : IEquatable<Chart>
     internal ValueList<DebitLimit>? DebitLimitsOf(AccountId id) => HasDebitLimits ? (ValueList<DebitLimit>?)RuleOf(id)?.DebitLimits : null;
 
     /// <summary>An opening's own debit limits, and those of its rule for the other periods; null for none.</summary>
-    internal ValueList<DebitLimit>? DebitLimitsOf(OpenAccount open) => open.DebitLimits is { } own
-        ? DebitLimit.InOrder(own.UnionBy(DebitLimitsOf(open.Id) ?? Enumerable.Empty<DebitLimit>(), limit => limit.Per))
-        : DebitLimitsOf(open.Id);
+    internal ValueList<DebitLimit>? DebitLimitsOf(AccountId id, IReadOnlyList<DebitLimit>? own) => own is null
+        ? DebitLimitsOf(id)
+        : DebitLimit.InOrder(own.UnionBy(DebitLimitsOf(id) ?? Enumerable.Empty<DebitLimit>(), limit => limit.Per));
 
     // Newtonsoft.Json would otherwise keep a property's initial value, since it has nothing to set.
     [OnDeserializing]

@@ -11,7 +11,7 @@ internal readonly ref partial struct CommandDecider
             return DecideRepeat(open, account);
         }
 
-        var limits = overlay.Chart.DebitLimitsOf(open);
+        var limits = overlay.Chart.DebitLimitsOf(open.Id, open.DebitLimits);
         if ((overlay.ChartRules.RefusalOfEmptyPart(open.Id) ?? RefusalOfOpeningLimits(open, limits)) is { } refusal)
         {
             return Decision.Refused(refusal);

@@ -92,7 +92,7 @@ public readonly record struct StateSize(long Accounts, long Pending, long Grants
         var given = (entry as TransactionEntry)?.Additions?.GrantChanges?.Count(change => change.Kind == GrantChangeKind.Given) ?? 0;
         return bytes + (given * PerGrant) + entry switch
         {
-            AccountOpened when command is OpenAccount open => BytesOfAccount(open.Id, chart.DebitLimitsOf(open)),
+            AccountOpened when command is OpenAccount open => BytesOfAccount(open.Id, chart.DebitLimitsOf(open.Id, open.DebitLimits)),
             AccountChanged => inLimits,
             TransactionReserved reserved => BytesOfReservation(reserved.Id, reserved.Transfers) + inLimits,
             TransactionPrepared leg when command is PrepareTransaction { AddsReservation: true } =>
