@@ -46,6 +46,18 @@ internal static class PaymentRules
         Metadata = Metadata.None,
     };
 
+    /// <summary>Dates the rows of a save after the due rows that they depend on, whose times may be from another clock.</summary>
+    /// <param name="rows">The rows of the save, oldest first. They keep that order.</param>
+    public static void OrderAfter(List<PaymentRow> predecessors, List<PaymentRow> rows)
+    {
+        var latest = predecessors.Max(row => (long?)row.CreatedAt) ?? 0;
+        foreach (var row in rows)
+        {
+            latest = Math.Max(row.CreatedAt, latest + 1);
+            row.CreatedAt = latest;
+        }
+    }
+
     /// <summary>True if a reservation is not needed, given the state of the committed row that has its attempt.</summary>
     /// <remarks>A row that is done keeps a reservation which a restore of the ledger has brought back, until it is repeated.</remarks>
     public static bool MayVoid(PaymentState state) => state is PaymentState.Abandoned or PaymentState.Dismissed;

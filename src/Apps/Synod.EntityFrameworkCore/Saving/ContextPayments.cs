@@ -64,8 +64,9 @@ internal sealed class ContextPayments(DbContext db, PaymentRuntime runtime, Ledg
                 await ReserveAsync(row, mark, work, stop);
             }
 
-            work.RowIds.UnionWith(await FindPredecessorsAsync(rows, stop));
-            work.RowIds.UnionWith(rows.Select(row => row.Id));
+            var predecessors = await FindPredecessorsAsync(rows, stop);
+            PaymentRules.OrderAfter(predecessors, rows);
+            work.RowIds.UnionWith(predecessors.Concat(rows).Select(row => row.Id));
         }
         catch (Exception e)
         {
@@ -170,17 +171,20 @@ internal sealed class ContextPayments(DbContext db, PaymentRuntime runtime, Ledg
     }
 
     // A void must not overtake a capture of the same reservation that an outage has held back.
-    private async Task<List<string>> FindPredecessorsAsync(List<PaymentRow> rows, CancellationToken stop)
+    private async Task<List<PaymentRow>> FindPredecessorsAsync(List<PaymentRow> rows, CancellationToken stop)
     {
         var table = new PaymentTable(db, stop);
-        var ids = new List<string>();
+        var due = new List<PaymentRow>();
         foreach (var ofLedger in rows.Where(row => row.RefersToAnother).GroupBy(row => row.LedgerName))
         {
-            var related = await table.FindAboutAsync(ofLedger.Key, ofLedger.Select(row => row.Subject));
-            ids.AddRange(related.Where(row => row.State == PaymentState.Due).Select(row => row.Id));
+            // The row that creates a capture or a replacement has another subject, so only its key finds it.
+            var subjects = ofLedger.Select(row => row.Subject).ToList();
+            var related = await table.FindAboutAsync(ofLedger.Key, subjects);
+            var creators = await table.FindAsync(subjects.Select(id => PaymentIds.OfRow(ofLedger.Key, TransactionId.Parse(id))));
+            due.AddRange(related.Concat(creators).Where(row => row.State == PaymentState.Due));
         }
 
-        return ids;
+        return due;
     }
 
     private async Task<Exception?> ExplainAsync(Exception failure)
