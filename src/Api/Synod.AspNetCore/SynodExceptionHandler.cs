@@ -60,8 +60,7 @@ internal sealed partial class SynodExceptionHandler(IProblemDetailsService probl
     // No detail advises a retry: that pays twice if the application's route makes a new id for each request.
     private static ProblemDetails? ProblemOf(Exception exception) => exception switch
     {
-        SynodProblemException refusal when UsersRefusals.Contains(refusal.Problem.Code) =>
-            new ProblemDetails { Status = refusal.Status, Type = refusal.Type, Title = refusal.Problem.Title },
+        SynodProblemException refusal when UsersRefusals.Contains(refusal.Problem.Code) => PublicPartOf(refusal),
         SynodOutcomeUnknownException => new ProblemDetails
         {
             Status = StatusCodes.Status504GatewayTimeout,
@@ -74,6 +73,17 @@ internal sealed partial class SynodExceptionHandler(IProblemDetailsService probl
         },
         _ => null,
     };
+
+    private static ProblemDetails PublicPartOf(SynodProblemException refusal)
+    {
+        var problem = new ProblemDetails { Status = refusal.Status, Type = refusal.Type, Title = refusal.Problem.Title };
+        if (refusal.Problem.DebitLimit is { } limit)
+        {
+            problem.Extensions["resetsAt"] = limit.ResetsAt.ToString();
+        }
+
+        return problem;
+    }
 
     /// <summary>An application has responded with problem details. It is a warning for an outage, and otherwise debug.</summary>
     /// <seealso href="docs/operate/runbooks.md#troubleshooting"/>

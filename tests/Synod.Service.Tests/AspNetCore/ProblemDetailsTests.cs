@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Synod.Client;
 using Synod.Gateway.Tests;
 using Synod.Ledger;
@@ -37,6 +38,25 @@ public class ProblemDetailsTests
         Assert.Contains(Secret, refusal.Message, StringComparison.Ordinal);
         Assert.Equal((422, "urn:synod:problem:insufficient-funds"), (status, (string?)body["type"]));
         Assert.Equal("status title type", string.Join(' ', body.Select(field => field.Key).Where(key => key != "traceId").Order()));
+        Assert.DoesNotContain(Secret, body.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_refusal_of_a_debit_limit_says_when_it_resets_and_names_no_account()
+    {
+        await using var service = new SynodTestLedger(new FakeTimeProvider(new DateTimeOffset(2026, 1, 28, 12, 0, 0, TimeSpan.Zero)));
+        var books = service.Client.ForLedger(LedgerName.Parse("shop"));
+        var euro = Asset.Parse("EUR/2");
+        var transfer = new Transfer(AccountId.Parse(Secret), AccountId.Parse("sales"), euro.ToAmount(5));
+        await service.Client.CreateLedgerAsync(books.Name);
+        var limit = new DebitLimit(LimitPeriod.Day, euro.ToAmount(1));
+        var capped = new ChartRule("*") { Asset = euro, Overdraft = Overdraft.Unlimited, DebitLimits = [limit] };
+        await service.Client.SetChartAsync(books.Name, [capped]);
+        var refusal = await Assert.ThrowsAsync<SynodProblemException>(() => books.SubmitAsync(new(TransactionId.Parse("t"), transfer)));
+
+        var (_, body) = await new Application().RespondAsync(refusal);
+
+        Assert.Equal(new DateTimeOffset(2026, 1, 29, 0, 0, 0, TimeSpan.Zero), (DateTimeOffset?)body["resetsAt"]);
         Assert.DoesNotContain(Secret, body.ToJsonString(), StringComparison.Ordinal);
     }
 
