@@ -1,5 +1,4 @@
 using Microsoft.EntityFrameworkCore;
-using Synod.EntityFrameworkCore;
 
 namespace Assistant;
 
@@ -23,19 +22,6 @@ public sealed class AppDb(DbContextOptions<AppDb> options) : DbContext(options)
 {
     public DbSet<Business> Businesses => Set<Business>();
     public DbSet<Order> Orders => Set<Order>();
-
-    /// <summary>Saves the changes, unless an earlier request or another instance has saved their payment.</summary>
-    public async Task SaveOnceAsync(CancellationToken stop)
-    {
-        try
-        {
-            await SaveChangesAsync(stop);
-        }
-        catch (PaymentAlreadySavedException)
-        {
-            ChangeTracker.Clear();
-        }
-    }
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {

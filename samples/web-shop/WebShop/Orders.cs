@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.EntityFrameworkCore;
 using Synod.Client;
-using Synod.EntityFrameworkCore;
 using Synod.Ledger;
 
 namespace WebShop;
@@ -42,17 +41,9 @@ public static class Orders
             Reference = order.Reference,
             Metadata = Metadata.Of(("item", order.Item)),
         };
-        try
-        {
-            db.Orders.Add(order);
-            db.Pay(Books.Name, reservation);
-            await db.SaveChangesAsync();
-        }
-        catch (PaymentAlreadySavedException)
-        {
-            // An earlier request has placed this order.
-        }
-
+        db.Orders.Add(order);
+        db.Pay(Books.Name, reservation);
+        await db.SaveOnceAsync();
         return TypedResults.Created($"/orders/{id}");
     }
 

@@ -80,4 +80,26 @@ public static class SynodDbContextExtensions
             ? throw new ArgumentException(problem, nameof(command))
             : PaymentInterceptor.PaymentsOf(context).Add(ledger, command, isReserved: false);
     }
+
+    /// <summary>
+    /// Saves the changes, unless an earlier save has committed one of their payments or commands. In that case it saves nothing, and clears
+    /// the change tracker. Call it in place of <c>SaveChangesAsync</c> where a request or a job may be repeated.
+    /// </summary>
+    /// <param name="context">The context.</param>
+    /// <param name="cancellationToken">Cancels the save.</param>
+    /// <returns>True if this call has saved the changes, and false for a repeat.</returns>
+    public static async Task<bool> SaveOnceAsync(this DbContext context, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        try
+        {
+            await context.SaveChangesAsync(cancellationToken);
+            return true;
+        }
+        catch (PaymentAlreadySavedException)
+        {
+            context.ChangeTracker.Clear();
+            return false;
+        }
+    }
 }

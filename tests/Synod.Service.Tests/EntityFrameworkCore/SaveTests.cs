@@ -105,6 +105,28 @@ public class SaveTests
     }
 
     [Fact]
+    public async Task SaveOnceAsync_drops_a_repeat_and_still_throws_for_other_content()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        await shop.TopUpAsync("ada", 100);
+        var outcomes = new List<(bool IsSaved, bool HasChanges)>();
+
+        await PayOnceAsync(Ada);
+        await PayOnceAsync(Ada);
+
+        await Assert.ThrowsAsync<SynodProblemException>(() => PayOnceAsync(Shop.PaymentOf("ada", 26)));
+        Assert.Equal([(true, false), (false, false)], outcomes);
+        Assert.Equal("75 75", await shop.ReadWalletAsync("ada"));
+
+        Task PayOnceAsync(SubmitTransaction payment) => app.UseAsync(async db =>
+        {
+            db.Pay(Shop.Books, payment);
+            outcomes.Add((await db.SaveOnceAsync(), db.ChangeTracker.HasChanges()));
+        });
+    }
+
+    [Fact]
     public async Task A_concurrency_conflict_releases_the_reservation_at_once()
     {
         await using var shop = await Shop.CreateAsync();

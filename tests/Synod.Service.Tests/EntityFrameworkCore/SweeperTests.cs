@@ -36,6 +36,52 @@ public class SweeperTests
     }
 
     [Fact]
+    public async Task A_void_follows_its_payment_although_its_instance_has_an_earlier_time()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var dying = new ShopInstance(shop);
+        await using var app = new ShopInstance(shop);
+        await shop.TopUpAsync("ada");
+        await shop.TopUpAsync("bob");
+        var payment = Shop.PaymentOf("ada") with { Pending = new(TimeSpan.FromDays(1)) };
+
+        // While the clock stands, each command moves the time of its own instance ahead.
+        await dying.BuyAsync(Shop.PaymentOf("bob"));
+        dying.DieAtFirst(Step.Committed);
+        await Record.ExceptionAsync(() => dying.BuyAsync(payment));
+        await app.SubmitAsync(new VoidPending(payment.Id));
+        await app.Payments.SweepAsync();
+
+        Assert.Equal(TransactionStatus.Voided, (await shop.Staff.ReadTransactionAsync(Shop.Books, payment.Id)).Status);
+        Assert.Equal("25 25", await shop.ReadWalletAsync("ada"));
+        Assert.Empty(await app.Payments.ListRefusedAsync());
+    }
+
+    [Fact]
+    public async Task A_step_of_a_fake_clock_runs_no_round_on_its_own_thread()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await DieAsync(shop, "ada", Step.Committed);
+        await using var app = new ShopInstance(shop);
+        using var isStepping = new ThreadLocal<bool>();
+        var isInStep = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        app.AtFirst(Step.Request, () => Task.FromResult(isInStep.TrySetResult(isStepping.Value)));
+        var service = app.Services.GetServices<IHostedService>().OfType<SweeperService>().Single();
+
+        await service.StartAsync(CancellationToken.None);
+        await Eventually.TrueAsync(() =>
+        {
+            isStepping.Value = true;
+            shop.Time.Advance(TimeSpan.FromSeconds(4));
+            isStepping.Value = false;
+            return Task.FromResult(isInStep.Task.IsCompleted);
+        });
+        await service.StopAsync(CancellationToken.None);
+
+        Assert.False(await isInStep.Task);
+    }
+
+    [Fact]
     public async Task The_hosted_service_is_background_work_and_the_callback_is_not()
     {
         await using var shop = await Shop.CreateAsync();

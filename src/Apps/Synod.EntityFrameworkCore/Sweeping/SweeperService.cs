@@ -18,7 +18,8 @@ internal sealed class SweeperService(PaymentRuntime runtime, Sweeper sweeper) : 
         {
             while (await timer.WaitForNextTickAsync(stop))
             {
-                await round();
+                // A test's fake clock raises each tick of a step on the test's thread. A round there would run for every one of them.
+                await Task.Run(round, stop);
             }
         }
         catch (Exception) when (stop.IsCancellationRequested)
