@@ -22,7 +22,7 @@ export default [{
   async run(session) {
     await session.gives(['transactions.reserve', { id: 'job', transfers: pay(80), timeout: 3600 }]);
 
-    const settled = await session.gives(['transactions.settle', 'job', { price: '70', reference: 'INV-7', metadata: { pages: '7' } }]);
-    assert.deepEqual([settled.id, settled.reference, settled.metadata], ['synod:settlement:job', 'INV-7', { pages: '7' }]);
+    const settled = await session.gives(['transactions.settle', 'job', { price: '70', reference: 'INV-7', metadata: { paper: 'A4' } }]);
+    assert.deepEqual([settled.id, settled.reference, settled.metadata], ['synod:settlement:job', 'INV-7', { paper: 'A4' }]);
   },
 }];

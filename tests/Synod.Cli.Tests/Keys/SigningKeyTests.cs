@@ -82,7 +82,7 @@ public sealed class SigningKeyTests : IDisposable
         var first = await books.Client.ReadKeysAsync(Bank);
         await books.SubmitAsync(new(TransactionId.Parse("t-2"), deposit) { EffectiveAt = (await books.ReadMonthAsync(january)).From });
         Assert.Equal(ExitCode.Ok, (await CliRun.Of(["signing-key", "change", "--data", Data])).Code);
-        await Eventually.ReadAsync(() => books.Client.ReadKeyChangesAsync(Bank), changes => changes != "");
+        await Eventually.ReadAsync(PayAndReadChangesAsync, changes => changes != "");
         await books.CloseMonthAsync(january);
         using var saved = new MemoryStream();
 
@@ -90,6 +90,13 @@ public sealed class SigningKeyTests : IDisposable
 
         Assert.Equal((1, 7), ((int)statement.Postings, (int)statement.Closing));
         Assert.Equal(ProofFault.UnknownSigner, Assert.Throws<ProofException>(VerifyWithoutChange).Fault);
+
+        // An idle ledger would take up to a minute to switch. These payments are not in January.
+        async Task<string> PayAndReadChangesAsync()
+        {
+            await books.SubmitAsync(new(TransactionId.Parse($"later-{Guid.NewGuid()}"), deposit));
+            return await books.Client.ReadKeyChangesAsync(Bank);
+        }
 
         void VerifyWithoutChange()
         {
