@@ -49,7 +49,7 @@ public class AccountGrantsTests
 
                 Assert.Equal(expected, grants.ShownBeside(estimated).Select(one => (one.ExpiresAt, (int)one.Left.Value)));
                 Assert.Equal(
-                    grants.ShownBeside(estimated).Where(one => !one.Left.IsZero),
+                    grants.ShownBeside(estimated).Where((_, place) => !grants.ElementAt(place).Left.IsZero),
                     Enumerable.Range(0, 4).SelectMany(second => grants.ShownLeftAt(Make.At(second), estimated)));
             }
         }
@@ -61,7 +61,7 @@ public class AccountGrantsTests
         var shard = Wallets.Open().Have([.. Enumerable.Range(0, 500).Select(i => Wallets.Give($"g{i}", 1, until: 100 + i))]);
         shard.Have(Wallets.Hold("job", 499)).Commit();
         var ada = Make.Account("ada");
-        Assert.Empty(shard.State.GrantsLeftAt(ada, Make.At(598)));
+        Assert.True(Assert.Single(shard.State.GrantsLeftAt(ada, Make.At(598))).Left.IsZero);
 
         var before = GC.GetAllocatedBytesForCurrentThread();
         var count = shard.State.GrantsLeftAt(ada, Make.At(599)).Count();

@@ -55,7 +55,8 @@ public class ListGrantsTests
 
         var grants = await ListAsync(await machine.StartAsync(), new(ExpiresFrom: At(9)), limit: 1);
 
-        Assert.Equal([At(1), At(2)], grants.Select(grant => grant.OriginalExpiresAt!.Value).Order());
+        Assert.Equal([At(0), At(1), At(2)], grants.Select(grant => grant.OriginalExpiresAt!.Value).Order());
+        Assert.Equal(At(0), Assert.Single(grants, grant => grant.Left.IsZero).OriginalExpiresAt);
     }
 
     private static Timestamp At(int microseconds) => new(Day.Microseconds + microseconds);

@@ -101,7 +101,7 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
     /// <param name="estimated">The sum of the estimates.</param>
     public IEnumerable<Grant> ShownBeside(UInt128 estimated) => _grants.Select(FindClaimEnd(estimated).Show);
 
-    /// <summary>The grants of one expiry that reads show with an amount left, in order.</summary>
+    /// <summary><see cref="LeftAt"/> as reads show them. The estimates may reserve all of a grant.</summary>
     /// <param name="estimated">The sum of the estimates.</param>
     public IEnumerable<Grant> ShownLeftAt(Timestamp expiry, UInt128 estimated)
     {
@@ -112,7 +112,7 @@ internal sealed class AccountGrants : IReadOnlyCollection<Grant>
 
         var end = _lastClaimEnd is { } last && last.Estimated == estimated ? last : FindClaimEnd(estimated);
         _lastClaimEnd = end;
-        return LeftAt(expiry).Select(end.Show).Where(grant => !grant.Left.IsZero);
+        return LeftAt(expiry).Select(end.Show);
     }
 
     /// <summary>Sets the state of a grant whose expiry stays. A spent grant leaves.</summary>

@@ -274,7 +274,7 @@ public sealed class ShardState
         ? grants.ShownBeside(EstimatedOf(id)).ToArray()
         : [];
 
-    /// <summary>An account's grants of one expiry that have an amount left, in the order of drawing.</summary>
+    /// <summary>An account's grants of one expiry that have an amount left before estimates, in the order of drawing.</summary>
     public IEnumerable<Grant> GrantsLeftAt(AccountId id, Timestamp expiry) => GrantBook.Of(id).ShownLeftAt(expiry, EstimatedOf(id));
 
     /// <summary>Each expiry and account that may have <see cref="GrantsLeftAt"/>, in that order, from the given pair on.</summary>
