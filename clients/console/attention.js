@@ -5,6 +5,7 @@ import { ask, path, withQuery } from './api.js';
 import { isBackupUnknown, troublesOf } from './cluster/troubles.js';
 import { h } from './dom.js';
 import { count, counted, dayOf, monthAfter, period, today } from './format.js';
+import { freezesHolding } from './held.js';
 import { limitLevel, limitName } from './limits.js';
 import { toAccount } from './links.js';
 import { toOrder } from './orders.js';
@@ -42,12 +43,14 @@ export function attention({ ledger: { name: ledger }, rights, seesService, signa
     `No problems found in ${new Intl.ListFormat('en', { type: 'disjunction' }).format(checks.map(([name]) => name))}.`)];
 }
 
-/** @type {(ledger: string, list: Api.TransactionList) => Child[]} */
-function ofPending(ledger, { transactions, next }) {
+/** @type {(ledger: string, list: Api.TransactionList) => Promise<Child[]>} */
+async function ofPending(ledger, { transactions, next }) {
+  const freezes = await Promise.all(transactions.map(one => freezesHolding(ledger, one)));
   /** @type {(all: Api.Transaction[], text: string) => Child} */
   const finding = (all, text) => all.length > 0
     && [text, all.length === 1 ? toOrder(ledger, all[0]) : toPending(ledger, counted(all.length, 'transaction'))];
   return [
+    finding(transactions.filter((_, i) => freezes[i].length > 0), 'Held back by a freeze: '),
     finding(transactions.filter(one => one.expiresAt && Date.parse(one.expiresAt) < Date.now() + DAY), 'Expiring within a day: '),
     finding(transactions.filter(one => !one.expiresAt && !one.postAt && Date.parse(one.timestamp) < Date.now() - STALE_DAYS * DAY),
       `Pending for over ${STALE_DAYS} days, with no expiry: `),

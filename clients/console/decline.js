@@ -1,8 +1,8 @@
 // @ts-check
 // Why an account could not pay an amount at some time.
 
-import { ask, path, withQuery } from './api.js';
-import { fact, field, form, h, put } from './dom.js';
+import { ask, path, Problem, withQuery } from './api.js';
+import { fact, field, form, h, InputError, put } from './dom.js';
 import { amount, dayOf, momentAt, readMoney, time } from './format.js';
 import { firstDayOf, limitName, roomOf } from './limits.js';
 
@@ -27,7 +27,7 @@ export function decline({ ledger, id, signal }, { asset }) {
     const [wanted, typed] = [readMoney(values.get('amount') ?? '', asset), values.get('time')];
     const [at, here] = [typed && momentAt(typed), path(ledger.name, 'accounts', id)];
     /** @type {Api.Account[]} */
-    const [now, then = now] = await Promise.all([ask(here, signal), ...at ? [ask(withQuery(here, { at }), signal)] : []]);
+    const [now, then = now] = await Promise.all([ask(here, signal), ...at ? [readAt(here, at, signal)] : []]);
     const causes = [...ofFunds(now, then, wanted), ...ofStatus(now), ...ofLimits(now, at, wanted)];
     const [first, ...others] = causes.length > 0 ? causes : [unexplained(now, at)];
     put(result, h('div.note',
@@ -43,6 +43,11 @@ export function decline({ ledger, id, signal }, { asset }) {
       field(`Time in ${ledger.timeZone} (default: now)`, { name: 'time', type: 'datetime-local', step: 1 }), h('button', 'Explain')),
     result);
 }
+
+/** @type {(address: string, at: string, signal: AbortSignal) => Promise<Api.Account>} The service waits for a time just ahead. */
+const readAt = (address, at, signal) => ask(withQuery(address, { at }), signal).catch(error =>
+  Promise.reject(error instanceof Problem && error.status === 400 && Date.parse(at) > Date.now()
+    ? new InputError('That time is in the future. Enter the time of the decline, or leave it empty for now.') : error));
 
 /** @type {(now: Api.Account, then: Api.Account, wanted: bigint) => Cause[]} */
 function ofFunds({ overdraft, asset }, then, wanted) {

@@ -1,21 +1,37 @@
 // @ts-check
 // The one dialog of all actions: a form, its review, and a button that names the deed.
+// It reviews once more when the user confirms, and sends only if that review is the same.
 
 import { currentAddress } from './address.js';
+import { Problem } from './api.js';
 import { carryOut, forget, isKept, keep, unanswered } from './deed.js';
 import { button, failure, form, h, put } from './dom.js';
+import { Draft, reviewed } from './draft.js';
 import { count, time } from './format.js';
 import { detailOf } from './refusals.js';
 import { table } from './table.js';
 
 const MOST_REFUSALS = 5;
+const PRESENT_FORM = 'This form has the present state, and what you typed. Check it, and review again.';
 
-/** @typedef {Pick<Review, 'recheck' | 'isCurrent'> & {edit?: () => void, reviewAgain: () => unknown}} Origin The source of a review. */
+/**
+ * The source of a review.
+ * @typedef {object} Origin
+ * @property {() => void} [edit] Leads back to the form.
+ * @property {(from: Element) => Promise<Deed | null>} recheck Reviews again. It returns the deed if the review is still current.
+ *   Otherwise it shows the present state in place of the element.
+ */
 
 const dialog = /** @type {HTMLDialogElement} */ (h('dialog', {
-  'aria-labelledby': 'dialog-title', oncancel: (/** @type {Event} */ event) => isSending && event.preventDefault(),
+  'aria-labelledby': 'dialog-title', oncancel: (/** @type {Event} */ event) => isSending ? event.preventDefault() : close(),
 }));
 let isSending = false;
+
+/**
+ * Set while the page behind the dialog is out of date. It is loaded only when the dialog closes, since an action may need its page.
+ * @type {Page['open'] | null}
+ */
+let reopen = null;
 
 // The second click of a double click would press the button of the next step, which appears in the same place.
 dialog.addEventListener('click', event => {
@@ -30,7 +46,8 @@ document.body.append(dialog);
  * The button of an action.
  * @param {Pick<Page, 'open'>} page
  * @param {string} label
- * @param {(id: string) => Action | Promise<Action>} prepare It gets a new id for the transaction that it may make.
+ * @param {(id: string) => Action | Promise<Action>} prepare It gets the id for the transaction that it may make. It is called again for
+ *   each review, and at the confirmation.
  */
 export const action = ({ open }, label, prepare, name = 'button') => h(name, {
   type: 'button', 'aria-haspopup': 'dialog', onclick: () => unanswered() ? resume(open) : begin(label, prepare, open),
@@ -43,6 +60,7 @@ export const action = ({ open }, label, prepare, name = 'button') => h(name, {
 export function resume(open) {
   if (!isSending) {
     const deed = unanswered();
+    reopen = null;
     dialog.close();
     put(dialog);
     if (deed && open) {
@@ -68,38 +86,86 @@ export const refused = refusals => [
  * @param {Page['open']} open
  */
 const begin = (label, prepare, open) => load(label, async loading => {
-  const { title, fields, review } = await prepare(`console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`);
-  const edit = () => step(title, first);
-  let isAgain = false;
-
-  function reviewAgain() {
-    isAgain = true;
-    if (fields === undefined) {
-      load(title, from => showReview(new URLSearchParams(), from));
-    } else {
-      edit();
-      /** @type {HTMLFormElement} */ (first).requestSubmit();
-    }
-  }
-
-  /** @type {(values: URLSearchParams, from: Element) => Promise<void>} */
-  async function showReview(values, from) {
-    const notice = isAgain && outOfDate();
-    isAgain = false;
-    const { shown, recheck, isCurrent, ...rest } = await review(values);
-    const deed = { title, to: currentAddress(), ...rest };
-    if (isShown(from)) {
-      const origin = { edit: fields === undefined ? undefined : edit, reviewAgain, recheck, isCurrent };
-      step(title, notice, shown, confirming(deed, open, origin));
-    }
-  }
-
-  /** @type {HTMLElement} */
-  const first = form('form.stack', values => showReview(values, first), fields, buttons(h('button.primary', 'Review'), cancel()));
+  const id = `console:${crypto.getRandomValues(new BigUint64Array(1))[0].toString(36)}`;
+  const first = await prepare(id);
+  const draft = new Draft(() => prepare(id), first);
+  const { edit, showReview } = stepsOf(draft, open);
+  const values = new URLSearchParams();
+  const review = draft.hasFields ? null : await reviewed(first, values);
   if (isShown(loading)) {
-    await (fields === undefined ? showReview(new URLSearchParams(), loading) : edit());
+    return review ? showReview(review, values) : edit();
   }
 });
+
+/**
+ * The form of an action, and its review.
+ * @param {Draft} draft
+ * @param {Page['open']} open
+ */
+function stepsOf(draft, open) {
+  const { title } = draft;
+  const notices = h('div.problem');
+  const whole = form('form.stack', submit, notices, draft.fields, buttons(h('button.primary', 'Review'), cancel()));
+
+  /** @param {Child[]} said */
+  function edit(...said) {
+    put(notices, said);
+    step(title, whole);
+  }
+
+  /** @param {URLSearchParams} values */
+  async function submit(values) {
+    put(notices);
+    const now = await draft.review(values);
+    if (now && isShown(draft.fields)) {
+      showReview(now, values);
+    } else if (isShown(draft.fields)) {
+      reopen = open;
+      edit(outOfDate('form', PRESENT_FORM));
+    }
+  }
+
+  /** @type {(now: {review: Review, gist: string}, values: URLSearchParams, notice?: Child) => void} */
+  function showReview({ review, gist }, values, notice) {
+    /** @type {Origin} */
+    const origin = { edit: draft.hasFields ? () => edit() : undefined, recheck: from => recheck(values, gist, from) };
+    step(title, notice, review.shown, confirming(deedOf(title, review), open, origin));
+  }
+
+  /** @type {(values: URLSearchParams, gist: string, from: Element) => Promise<Deed | null>} */
+  async function recheck(values, gist, from) {
+    const now = await draft.review(values).catch((/** @type {Error} */ error) => isOutage(error) ? Promise.reject(error) : error);
+    if (!isShown(from)) {
+      return null;
+    }
+
+    if (now && !(now instanceof Error) && now.gist === gist) {
+      return deedOf(title, now.review);
+    }
+
+    reopen = open;
+    if (now === null) {
+      edit(outOfDate('review', PRESENT_FORM));
+    } else if (!(now instanceof Error)) {
+      showReview(now, values, outOfDate('review', 'This review has the present state. Check it, and confirm again.'));
+    } else if (draft.hasFields) {
+      edit(outOfDate('review'), failure(now));
+    } else {
+      step(title, outOfDate('review'), failure(now), buttons(cancel('Close')));
+    }
+
+    return null;
+  }
+
+  return { edit, showReview };
+}
+
+/** @type {(title: string, review: Review) => Deed} */
+const deedOf = (title, { label, writes, to = currentAddress(), expected, inPart, goesOn, hasSecret, isGrave }) =>
+  ({ title, label, writes, to, expected, inPart, goesOn, hasSecret, isGrave });
+
+/** @param {Error} error True if it says nothing about the review, which the user can then confirm again. */
+const isOutage = error => error instanceof Problem && (error.status < 400 || error.status >= 500 || [408, 429].includes(error.status));
 
 /**
  * Shows a placeholder until the work shows its own step, and else the work's error.
@@ -118,8 +184,9 @@ async function load(title, work) {
   }
 }
 
-const outOfDate = () => h('div.note.warning', { role: 'alert' }, h('strong', 'Your review was out of date'),
-  h('p', 'Nothing was changed. This review has the present state. Check it, and confirm again.'));
+/** @param {'form' | 'review'} noun */
+const outOfDate = (noun, advice = '') =>
+  h('div.note.warning', { role: 'alert' }, h('strong', `Your ${noun} was out of date`), h('p', 'Nothing was changed. ', advice));
 
 /**
  * @param {Deed} deed
@@ -129,16 +196,9 @@ const outOfDate = () => h('div.note.warning', { role: 'alert' }, h('strong', 'Yo
 function confirming(deed, open, origin) {
   const main = h(deed.isGrave ? 'button.primary.grave' : 'button.primary', deed.label);
   return form('form.stack', async () => {
-    const isCurrent = await origin?.isCurrent?.() ?? true;
-    if (!isShown(main)) {
-      return;
-    }
-
-    if (isCurrent) {
-      await run(keep(deed), open, false, origin);
-    } else {
-      await open(currentAddress());
-      origin?.reviewAgain();
+    const current = origin ? await origin.recheck(main) : deed;
+    if (current) {
+      await run(keep(current), open, false, origin);
     }
   }, buttons(main, origin?.edit && button('Back', origin.edit), cancel()));
 }
@@ -169,17 +229,17 @@ async function run(deed, open, isRepeat, origin) {
     step(title, failure(new Error('It was created, but the response with its secret did not arrive.'), 'The secret is lost'),
       confirming({ ...deed, label: 'Delete and recreate', writes: anew }, open));
   } else if (refusals.length > 0) {
-    // The page behind the dialog is out of date if another user's change caused the refusal.
-    await open(currentAddress());
-    if (origin?.recheck?.(refusals[0])) {
-      origin.reviewAgain();
+    // Another user's change may have come after the last review. The service's conditions, such as a revision, refuse the request then.
+    const isInPart = sent > 1 || deed.goesOn;
+    reopen = open;
+    if (origin && !isInPart && await origin.recheck(status).catch(() => deed) === null) {
       return;
     }
 
-    const isStale = refusals[0].status === 409;
-    const said = sent > 1 || deed.goesOn ? deed.inPart ?? 'Only some of the changes were made.'
-      : isRepeat && isStale ? 'Someone else also changed this. The page shows the current state.' : 'Nothing was changed.';
-    step(title, h('p', said), refused(refusals), buttons(origin?.edit && !isStale && button('Back', origin.edit), cancel('Close')));
+    const said = isInPart ? deed.inPart ?? 'Only some of the changes were made.'
+      : isRepeat && refusals[0].status === 409 ? 'Someone else also changed this. Close this dialog to see the current state.'
+      : 'Nothing was changed.';
+    step(title, h('p', said), refused(refusals), buttons(origin?.edit && !isInPart && button('Back', origin.edit), cancel('Close')));
   } else if (secret) {
     // The secret comes first: loading the page may fail.
     dialog.addEventListener('close', () => open(to, { done: deed }), { once: true });
@@ -256,4 +316,11 @@ const isShown = element => dialog.open && element.isConnected;
 /** @param {Child[]} all */
 const buttons = (...all) => h('div.buttons', all);
 
-const cancel = (label = 'Cancel') => button(label, () => dialog.close());
+const cancel = (label = 'Cancel') => button(label, close);
+
+function close() {
+  const open = reopen;
+  reopen = null;
+  dialog.close();
+  open?.(currentAddress());
+}

@@ -2,7 +2,7 @@
 // Fields that several forms share.
 
 import { ask, path, withQuery } from './api.js';
-import { button, field, h, put } from './dom.js';
+import { field, h, put } from './dom.js';
 import { today } from './format.js';
 
 let lists = 0;
@@ -37,27 +37,35 @@ export function accountField(ledger, label, attributes) {
 }
 
 /**
- * Rows of fields that the user adds and removes. The form's values named `row` are the numbers of the rows that are left.
+ * Rows of fields that the user adds and removes. The form's values named `row` are the names of the rows that are left.
+ * A first row is named by its position.
  * @param {string} noun
  * @param {string[][]} items The values of the first rows.
- * @param {(row: number, values: string[]) => Child} fieldsOf
+ * @param {(row: string, values: string[]) => Child} fieldsOf
  */
 export function rows(noun, items, fieldsOf) {
-  let made = 0;
-  /** @param {string[]} item */
-  const rowOf = item => {
-    const number = made++;
-    const row = h('div.row', { role: 'group', 'aria-label': `${noun} ${number + 1}` },
-      fieldsOf(number, item), h('input', { type: 'hidden', name: 'row', value: number }), button('Remove', () => {
-        row.remove();
-        add.focus();
-      }));
+  let added = 0;
+  /** @type {(name: string, number: number, item: string[]) => HTMLElement} */
+  const rowOf = (name, number, item) => {
+    const onclick = () => {
+      row.remove();
+      add.focus();
+    };
+    /** @type {HTMLElement} */
+    const row = h('div.row', { role: 'group', 'aria-label': `${noun} ${number}` }, fieldsOf(name, item),
+      h('input', { type: 'hidden', name: 'row', value: name }), h('button', { type: 'button', name: `remove${name}`, onclick }, 'Remove'));
     return row;
   };
-  const add = button(`Add a ${noun}`, () => {
-    const row = rowOf([]);
+
+  // An added row keeps its name when a dialog draws the form again with more first rows.
+  function addRow() {
+    added++;
+    const row = rowOf(`new${added}`, items.length + added, []);
     add.before(row);
     row.querySelector('input')?.focus();
-  }, 'button.small');
-  return h('div.rows', items.map(rowOf), add);
+  }
+
+  /** @type {HTMLElement} */
+  const add = h('button.small', { type: 'button', name: 'add', onclick: addRow }, `Add a ${noun}`);
+  return h('div.rows', items.map((item, i) => rowOf(String(i), i + 1, item)), add);
 }

@@ -2,7 +2,7 @@
 // The amounts that an order has charged, refunded and still reserves. Every heading, tag and action takes them from here.
 
 import { h } from './dom.js';
-import { canBeLinked, isCorrecting, isRefund, orderCorrectedBy } from './links.js';
+import { isRefund, orderCorrectedBy } from './links.js';
 import {
   byPair, isGrant, isLapse, movesOf, netDebits, paidBy, payersOf, remainingOf, reservedBy, reversed, total, totals,
 } from './payment.js';
@@ -27,8 +27,8 @@ export function figuresOf(history) {
     const isUndo = isUndoing(history, one);
     return { one, isUndo, cause: isUndo ? one.id : parent.id };
   });
-  const ofRefunds = undos.filter(({ cause }) => !isCorrecting(cause));
-  const ofCorrections = undos.filter(({ cause }) => isCorrecting(cause));
+  const ofRefunds = undos.filter(({ cause }) => !orderCorrectedBy(cause));
+  const ofCorrections = undos.filter(({ cause }) => orderCorrectedBy(cause));
   return {
     charged: [...nothing, ...[...charges, ...ofCorrections.map(({ one }) => one)].flatMap(postedBy)],
     refunded: [...nothing, ...ofRefunds.flatMap(({ one }) => postedBy(one))],
@@ -62,8 +62,7 @@ export function lineageOf(history, member) {
   indexes.set(history, byId);
 
   /** @param {Api.Transaction} one */
-  const parentOf = ({ id, reverses, partOf, metadata }) =>
-    byId.get(reverses ?? partOf ?? orderCorrectedBy(id) ?? (corrections.some(one => one.id === id) ? metadata?.corrects ?? '' : ''));
+  const parentOf = ({ id, reverses, partOf }) => byId.get(reverses ?? partOf ?? orderCorrectedBy(id) ?? '');
   const lineage = [member];
 
   // A service that lies could name a cycle.
@@ -104,39 +103,21 @@ export const refundablesOf = scope =>
   [...scope.captures, ...scope.steps, ...scope.corrections, ...scope.reversals.filter(one => !isUndoing(scope, one))].filter(hasRest);
 
 /**
- * The transaction that has taken the place of a reversed one, and names it in its metadata.
- * @type {(history: OrderHistory, original: Api.Transaction) => Api.Transaction | undefined}
+ * What an order has charged, which *Correct* proposes. Null while it may still be settled, for a grant, and if all of it is refunded.
+ * @type {(history: OrderHistory) => Price | null}
  */
-export const correctionOf = ({ corrections }, { id }) => corrections.find(one => one.metadata?.corrects === id);
-
-/**
- * What the order of a transaction has charged, as a correction needs it. Null if it cannot be corrected.
- * @type {(history: OrderHistory, member: Api.Transaction) => Price | null}
- */
-export function priceOf(history, member) {
+export function priceOf(history) {
   const { steps, captures, corrections, reversals, isComplete } = history;
-
-  // To the ledger, a replacement that only its metadata links is an order of its own.
-  const replacement = lineageOf(history, member).find(({ id }) => !orderCorrectedBy(id) && corrections.some(one => one.id === id));
-  const own = replacement ? [replacement] : [...steps, ...captures];
-  const [order, newest] = [own[0], replacement ?? steps[steps.length - 1]];
-  const linked = [...corrections, ...reversals].filter(one => orderCorrectedBy(one.id) === order.id);
-  const charges = [...own, ...linked.filter(one => !one.reverses)];
-  if (!isComplete || member.reverses || order.reverses || ['pending', 'expired'].includes(newest.status) || !canBeLinked(order.id)
-    || !charges.some(hasRest) || own.some(one => isGrant(one) || correctionOf(history, one))) {
+  const [order, newest, charges] = [steps[0], steps[steps.length - 1], [...steps, ...captures, ...corrections]];
+  if (!isComplete || ['pending', 'expired'].includes(newest.status) || steps.some(isGrant) || !charges.some(hasRest)) {
     return null;
   }
 
-  /** @param {Api.Transaction[]} originals */
-  const reversalsOf = originals => reversals.filter(one => originals.some(({ id }) => id === one.reverses));
-  const lowering = reversalsOf(charges).filter(one => isCorrecting(one.id));
-  const undone = reversalsOf(lowering.filter(one => linked.includes(one))).flatMap(postedBy);
+  const lowering = reversals.filter(one => orderCorrectedBy(one.id));
+  const undone = reversals.filter(one => orderCorrectedBy(one.reverses ?? '') && !isUndoing(history, one));
   const less = reversed(lowering.flatMap(postedBy)).map(one => ({ ...one, amount: `-${one.amount}` }));
-  return {
-    order, reference: newest.reference, revision: linked.length, moves: byPair([...charges.flatMap(postedBy), ...undone, ...less]),
-    lowered: reversed(lowering.filter(one => !linked.includes(one)).flatMap(postedBy)),
-    amendments: [...corrections, ...reversals].map(one => one.id),
-  };
+  const moves = byPair([...[...charges, ...undone].flatMap(postedBy), ...less]);
+  return { order, reference: newest.reference, revision: corrections.length + lowering.length, moves };
 }
 
 /**
@@ -149,10 +130,6 @@ export function headlineOf(history, shown) {
   const own = { amount: total(shown), status: shown.resolution?.replacedBy ? 'replaced' : shown.status };
   if (!history?.isComplete || own.status === 'replaced' || own.status === 'pending') {
     return own;
-  }
-
-  if (correctionOf(history, shown)) {
-    return { ...own, status: 'corrected' };
   }
 
   const scope = scopeOf(history, shown);
@@ -176,6 +153,5 @@ function statusOf({ charged, refunded, refunding, word }, { corrections, reversa
     return 'refund pending';
   }
 
-  const isCorrected = shown.reversals.some(isCorrecting) || [...corrections, ...reversals].some(one => orderCorrectedBy(one.id));
-  return isCorrected ? 'corrected' : 'posted';
+  return [...corrections, ...reversals].some(one => orderCorrectedBy(one.id)) ? 'corrected' : 'posted';
 }

@@ -15,6 +15,9 @@ const isSoon = ({ expiresAt }) => Date.parse(expiresAt) < Date.now() + SOON_DAYS
 /** @param {{expiresAt: string}} grant */
 export const isExpired = ({ expiresAt }) => Date.parse(expiresAt) <= Date.now();
 
+/** @param {{left: string, reserved: string}} grant */
+export const unspentOf = ({ left, reserved }) => sum([left, reserved]);
+
 /** @param {{expiresAt: string}} grant */
 export const expiry = grant => [dateAndTime(grant.expiresAt), isSoon(grant) && h('span.tag.doubt', isExpired(grant) ? 'expired' : 'soon')];
 

@@ -2,7 +2,7 @@
 // Reads all transactions of an order, beginning at any one of them.
 
 import { ask, path, withQuery } from './api.js';
-import { canBeLinked, canNameSettlement, correctionId, isRefund, orderCorrectedBy, settledBy, settlementOf } from './links.js';
+import { canBeLinked, canNameSettlement, correctionId, orderCorrectedBy, replacementId, settledBy, settlementOf } from './links.js';
 import { allTransactions, transactionsOf } from './lookup.js';
 import { wasReserved } from './payment.js';
 
@@ -27,8 +27,13 @@ export async function readHistory(ledger, member, signal) {
   const { steps, isComplete } = await stepsAround(ledger, await stepOf(ledger, member, signal), signal);
   steps.push(...await lateSettlementOf(ledger, steps[steps.length - 1]));
   const captures = (await Promise.all(steps.filter(wasReserved).map(one => capturesOf(ledger, one, signal)))).flat();
-  return { steps, captures, ...await amendmentsOf(ledger, [...steps, ...captures]), isComplete };
+  const corrections = (await correctionsOf(ledger, steps[0])).filter(one => !one.reverses);
+  return { steps, captures, corrections, reversals: await reversalsOf(ledger, [...steps, ...captures, ...corrections]), isComplete };
 }
+
+/** @type {(ledger: string, reversals: string[]) => Promise<Api.Transaction[]>} Those that version 2.0 posted with these reversals. */
+export const replacementsOf = async (ledger, reversals) =>
+  [...(await transactionsOf(ledger, reversals.flatMap(id => replacementId(id) ?? []))).values()];
 
 /** @type {(ledger: string, reservation: Api.Transaction, signal?: AbortSignal) => Promise<Api.Transaction[]>} Oldest first. */
 export const capturesOf = async (ledger, { id }, signal) => (await allTransactions(ledger, { partOf: id }, Infinity, signal)).reverse();
@@ -38,7 +43,7 @@ const lateSettlementOf = async (ledger, { id, status }) =>
   status === 'expired' && canNameSettlement(id) ? [...(await transactionsOf(ledger, [await settlementOf(id)])).values()] : [];
 
 /** @type {(ledger: string, order: Api.Transaction) => Promise<Api.Transaction[]>} The corrections that name it in their ids. */
-async function linkedCorrectionsOf(ledger, { id, status, reverses }) {
+async function correctionsOf(ledger, { id, status, reverses }) {
   /** @type {Api.Transaction[]} */
   const found = [];
   if (status === 'pending' || reverses || !canBeLinked(id)) {
@@ -67,26 +72,11 @@ async function stepOf(ledger, member, signal) {
   while (!seen.has(step.id)) {
     seen.add(step.id);
     const parent = step.reverses ?? step.partOf ?? settledBy(step.id) ?? orderCorrectedBy(step.id);
-    step = parent ? await readTransaction(ledger, parent, signal) : await correctedBy(ledger, step) ?? step;
+    step = parent ? await readTransaction(ledger, parent, signal) : step;
   }
 
   return step;
 }
-
-/**
- * Any transaction may have the key `corrects`. It counts only if the named transaction has a reversal that is no refund.
- * @param {string} ledger
- * @param {Api.Transaction} correction
- */
-async function correctedBy(ledger, { metadata }) {
-  const id = metadata?.corrects ?? '';
-  const original = /^[\w:./-]{1,128}$/.test(id) ? (await transactionsOf(ledger, [id])).get(id) : undefined;
-  return original && mayBeCorrected(original) ? original : null;
-}
-
-/** @param {Api.Transaction} transaction */
-const mayBeCorrected = ({ reverses, reversals }) =>
-  reverses === null && reversals.some(id => !isRefund(id) && !orderCorrectedBy(id));
 
 /**
  * A step with its predecessors and successors, oldest first.
@@ -143,28 +133,19 @@ async function replacedInBlock(ledger, { id, shard, height }, signal) {
 }
 
 /**
- * The reversals and corrections of some transactions, and theirs in turn.
+ * The reversals of some transactions, and theirs in turn.
  * @param {string} ledger
- * @param {Api.Transaction[]} originals The order's first step comes first.
+ * @param {Api.Transaction[]} originals
  */
-async function amendmentsOf(ledger, originals) {
+async function reversalsOf(ledger, originals) {
   const known = new Set(originals.map(one => one.id));
-  /** @type {Pick<OrderHistory, 'reversals' | 'corrections'>} */
-  const all = { reversals: [], corrections: [] };
+  const all = [];
   for (let newest = originals; newest.length > 0;) {
     const ids = newest.flatMap(one => one.reversals).filter(id => !known.has(id));
-    const [found, ...listed] = await Promise.all([
-      transactionsOf(ledger, ids),
-      ...newest.filter(one => one === originals[0] || (one.metadata?.corrects && !orderCorrectedBy(one.id)))
-        .map(one => linkedCorrectionsOf(ledger, one)),
-      ...newest.filter(mayBeCorrected).map(one => allTransactions(ledger, { 'metadata.corrects': one.id })),
-    ]);
-    const reversals = ids.flatMap(id => found.get(id) ?? []);
-    const corrections = listed.flat().filter(one => !known.has(one.id) && !one.reverses && !one.partOf);
-    all.reversals.push(...reversals);
-    all.corrections.push(...corrections);
-    newest = [...reversals, ...corrections];
+    const found = await transactionsOf(ledger, ids);
+    newest = ids.flatMap(id => found.get(id) ?? []);
     newest.forEach(one => known.add(one.id));
+    all.push(...newest);
   }
 
   return all;

@@ -5,7 +5,7 @@ import { hex } from '../verify/proof.js';
 import { path, withQuery } from './api.js';
 import { h } from './dom.js';
 import { dateAndTime } from './format.js';
-import { isGrant, isLapse } from './payment.js';
+import { isGrant, isLapse, isOverdue } from './payment.js';
 
 /**
  * @param {string} ledger
@@ -45,23 +45,30 @@ export const settledBy = id => /^synod:settlement:(.{1,107})$/.exec(id)?.[1];
 /** @param {string} id The id of the first transaction of the order that this one corrects, if any. */
 export const orderCorrectedBy = id => /^synod:correction:\d+:(.+)$/.exec(id)?.[1];
 
-/** @param {string} reversal Its id. Stored corrections may also be a reversal with this ending, and a replacement with `corrects`. */
-export const isCorrecting = reversal => orderCorrectedBy(reversal) !== undefined || reversal.endsWith('/reversal');
+/**
+ * The console of version 2.0 corrected a payment by a reversal `ID/reversal`, and mostly by a replacement `ID`. To the ledger, that
+ * replacement is an order of its own.
+ * @param {string} reversal Its id.
+ */
+export const replacementId = reversal => /^(.+)\/reversal$/.exec(reversal)?.[1];
 
 /** @param {string} reversal Its id. Corrections and undone imports are no refunds. */
-export const isRefund = reversal => !isCorrecting(reversal) && !reversal.endsWith('/undo');
+export const isRefund = reversal => !orderCorrectedBy(reversal) && !replacementId(reversal) && !reversal.endsWith('/undo');
 
 /** @param {{id: string, reverses?: string | null} & import('./payment.js').Changing} transaction The tag of one that is no payment. */
-export const kindTag = transaction => transaction.reverses ? h('span.tag.refund', isRefund(transaction.id) ? 'refund' : 'reversal')
-  : orderCorrectedBy(transaction.id) ? h('span.tag', 'correction')
+export const kindTag = transaction => orderCorrectedBy(transaction.id) ? h('span.tag', 'correction')
+  : transaction.reverses ? h('span.tag.refund', isRefund(transaction.id) ? 'refund' : 'reversal')
     : isLapse(transaction) ? h('span.tag.doubt', 'expired credit') : isGrant(transaction) && h('span.tag', 'grant');
 
 /** @param {{id: string}} reversal The words before the id of its original. */
 export const reversalOf = ({ id }) => isRefund(id) ? 'Refund of' : 'Reversal of';
 
 /** @param {Api.Transaction} transaction When a pending one ends by itself. */
-export const endOf = ({ status, postAt, expiresAt }) =>
-  status === 'pending' && (postAt ? ['Posts ', dateAndTime(postAt)] : expiresAt && ['Expires ', dateAndTime(expiresAt)]);
+export function endOf(transaction) {
+  const { status, postAt, expiresAt } = transaction;
+  const verb = isOverdue(transaction) ? 'Was due ' : 'Posts ';
+  return status === 'pending' && (postAt ? [verb, dateAndTime(postAt)] : expiresAt && ['Expires ', dateAndTime(expiresAt)]);
+}
 
 /**
  * @param {string} ledger

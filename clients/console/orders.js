@@ -5,10 +5,14 @@ import { path } from './api.js';
 import { h, isAbort, put } from './dom.js';
 import { headlineOf, movesMoney, postedBy } from './figures.js';
 import { capturesOf, readHistory } from './history.js';
-import { kindTag, orderCorrectedBy, settledBy, toTransaction } from './links.js';
+import { canBeLinked, correctionId, kindTag, orderCorrectedBy, settledBy, toTransaction } from './links.js';
+import { transactionsOf } from './lookup.js';
 import { reservedBy, reversed, total, wasReserved } from './payment.js';
 
-/** @typedef {Api.Transaction & {earlier: Api.Transaction[]}} Order Its newest listed step, with the steps before it, newest first. */
+/**
+ * The newest listed step of an order, with the steps before it and its listed corrections, newest first.
+ * @typedef {Api.Transaction & {earlier: Api.Transaction[], corrections: Api.Transaction[], isCorrected?: boolean}} Order
+ */
 
 /**
  * The reference of an order, which outlasts the ids of its steps. Null for any other transaction, and for an order without one.
@@ -19,7 +23,7 @@ export const titleOf = (step, hasOtherSteps = false) =>
   (!step.reverses && (hasOtherSteps || wasReserved(step) || isLaterStep(step)) && step.reference) || null;
 
 /** @param {Api.Transaction} step */
-const isLaterStep = ({ id, metadata }) => Boolean(settledBy(id) ?? orderCorrectedBy(id) ?? metadata?.corrects);
+const isLaterStep = ({ id }) => Boolean(settledBy(id) ?? orderCorrectedBy(id));
 
 /** @type {(ledger: string, step: Api.Transaction, hasOtherSteps?: boolean) => Child} */
 export const toOrder = (ledger, step, hasOtherSteps) =>
@@ -39,10 +43,34 @@ export function foldSteps(newestFirst, byStep = new Map()) {
     if (order) {
       order.earlier.push(one);
     } else {
-      orders.push({ ...one, earlier: [] });
+      orders.push({ ...one, earlier: [], corrections: [] });
     }
 
     byStep.set(one.id, order ?? orders[orders.length - 1]);
+  }
+
+  return orders;
+}
+
+/**
+ * The same, but corrections join their order too, if it is listed. An order does not name its corrections, so they are looked up.
+ * @param {string} ledger
+ * @param {Api.Transaction[]} newestFirst
+ * @param {Map<string, Order>} byStep
+ */
+export async function foldOrders(ledger, newestFirst, byStep = new Map()) {
+  const listed = foldSteps(newestFirst, byStep);
+  const charges = listed.filter(one => one.status !== 'pending' && !one.reverses && !orderCorrectedBy(one.id) && canBeLinked(one.id));
+  const firstCorrections = await transactionsOf(ledger, charges.map(one => correctionId(one.id, 1)));
+  const orders = [];
+  for (const one of listed) {
+    const corrected = byStep.get(orderCorrectedBy(one.id) ?? '');
+    if (corrected) {
+      corrected.corrections.push(one);
+      byStep.set(one.id, corrected);
+    } else {
+      orders.push(Object.assign(one, { isCorrected: firstCorrections.has(correctionId(one.id, 1)) }));
+    }
   }
 
   return orders;
@@ -68,7 +96,7 @@ async function hasHistory(ledger, order, signal, isAlone) {
     return false;
   }
 
-  if (order.reversals.length > 0 || order.earlier.length > 0 || order.metadata?.corrects || (isAlone && wasReserved(order))) {
+  if (order.reversals.length > 0 || order.earlier.length > 0 || order.isCorrected || (isAlone && wasReserved(order))) {
     return true;
   }
 
@@ -86,7 +114,10 @@ async function hasHistory(ledger, order, signal, isAlone) {
 export async function drawOrder(cells, ledger, order, signal) {
   const [hasSteps, { amount, tags }] = [order.earlier.length > 0, await readHeadline(ledger, order, signal)];
   put(cells.total, amount);
+  const opened = [...cells.name.querySelectorAll('details[open] > summary')].map(one => one.textContent);
+  /** @type {(title: string, some: Api.Transaction[]) => Child} */
+  const folded = (title, some) => some.length > 0 && h('details.steps.small', { open: opened.includes(title) }, h('summary', title),
+    some.map(step => h('div', toTransaction(ledger, step.id), ' ', total(step))));
   put(cells.name, toOrder(ledger, order, hasSteps), tags, titleOf(order, hasSteps) && h('div.quiet.small', order.id),
-    hasSteps && h('details.steps.small', { open: cells.name.querySelector('details')?.open }, h('summary', 'Earlier steps'),
-      order.earlier.map(step => h('div', toTransaction(ledger, step.id), ' ', total(step)))));
+    folded('Earlier steps', order.earlier), folded('Corrections', order.corrections));
 }

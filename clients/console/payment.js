@@ -18,6 +18,9 @@ export const movesOf = ({ transfers, resolution, assets }) =>
 /** @param {Api.Transaction} transaction */
 export const wasReserved = ({ status, resolution }) => status === 'pending' || resolution !== null;
 
+/** @param {Api.Transaction} transaction True for a scheduled one that is still pending after its date. */
+export const isOverdue = ({ status, postAt }) => status === 'pending' && Date.parse(postAt ?? '') <= Date.now();
+
 /** @param {Api.Transaction} transaction */
 export const reservedBy = transaction => movesOf({ ...transaction, resolution: null });
 

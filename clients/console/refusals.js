@@ -9,7 +9,7 @@ const FOR_PROGRAMS = /\b(past(Limits|Overdraft|Freeze)|ifRemaining|expiresAt|in 
 const ADVICE = {
   'debit-limit-exceeded': 'To allow more for this period only, press ‘Adjust’ beside the limit on the account’s page.',
   'account-frozen': 'To book this, press ‘Unfreeze’ on the account’s page. A refund can instead ‘Go past a freeze’.',
-  'account-changed': 'Close this dialog, and begin again.',
+  'account-changed': 'Review your change again.',
 };
 
 /** @param {{type?: string, detail?: string}} problem */

@@ -7,8 +7,10 @@ import { assetsOf } from './assets.js';
 import { h, isAbort, put } from './dom.js';
 import { fold } from './fold.js';
 import { amount, dateAndTime, namesAsset, parseMoney, splitMoney } from './format.js';
+import { readHistory } from './history.js';
+import { orderCorrectedBy } from './links.js';
 import { namesOf } from './lookup.js';
-import { foldSteps, readHeadline, titleOf } from './orders.js';
+import { foldOrders, readHeadline, titleOf } from './orders.js';
 import { sidesOf } from './payment.js';
 
 const TYPING_MILLISECONDS = 150;
@@ -148,7 +150,8 @@ function questionsOf({ ledger: books, rights }, text, signal) {
   const transactions = async (filter, rest) => {
     /** @type {Api.TransactionList} */
     const page = await ask(withQuery(path(ledger, 'transactions'), { ...filter, limit: EACH }), signal);
-    const found = await paymentsOf(books, foldSteps(page.transactions), signal);
+    const matches = filter.id || filter.asset ? page.transactions : await ordersFirst(ledger, page.transactions, signal);
+    const found = await paymentsOf(books, await foldOrders(ledger, matches), signal);
     const all = { href: withQuery(path(ledger, 'transactions'), filter), name: ['All transactions with ', rest, ' …'] };
     return page.next !== null && rest ? [...found, all] : found;
   };
@@ -178,6 +181,18 @@ function questionsOf({ ledger: books, rights }, text, signal) {
       ? [transactions({ reference: text }), transactions({ originalReference: text }), transactions({ search: text }, `‘${text}’`)]
       : [],
   ];
+}
+
+/**
+ * A correction has the texts of its order, so it stands for the order's newest step. Refunds follow the payments, since Enter opens
+ * the first result.
+ * @type {(ledger: string, matches: Api.Transaction[], signal: AbortSignal) => Promise<Api.Transaction[]>}
+ */
+async function ordersFirst(ledger, matches, signal) {
+  const all = await Promise.all(matches.map(async one =>
+    orderCorrectedBy(one.id) ? (await readHistory(ledger, one, signal)).steps.at(-1) ?? one : one));
+  return [...new Map(all.map(one => [one.id, one])).values()]
+    .sort((one, other) => Number(Boolean(one.reverses)) - Number(Boolean(other.reverses)));
 }
 
 /**

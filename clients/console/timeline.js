@@ -6,9 +6,11 @@ import { h } from './dom.js';
 import { isUndoing, lineageOf, postedBy, restOf } from './figures.js';
 import { dateAndTime, moneyText } from './format.js';
 import { isExpired } from './grants.js';
-import { isRefund, orderCorrectedBy, toTransaction } from './links.js';
+import { isRefund, orderCorrectedBy, replacementId, toTransaction } from './links.js';
 import { allTransactions, existingAccounts } from './lookup.js';
-import { isGrant, isLapse, movesOf, payersOf, refundedText, reservedBy, reversed, sum, totalText, wasReserved } from './payment.js';
+import {
+  isGrant, isLapse, isOverdue, movesOf, payersOf, refundedText, reservedBy, reversed, sum, totalText, wasReserved,
+} from './payment.js';
 
 // It sorts after every timestamp.
 const AHEAD = 'ahead';
@@ -27,7 +29,7 @@ export async function timeline(page, shown, history) {
     ...orderSteps(history),
     ...(await Promise.all(history.steps.filter(isGrant).map(one => grantSteps(page, one)))).flat(),
     ...history.reversals.map(one => reversalStep(history, one)),
-    ...history.corrections.map(one => stepOf(one, orderCorrectedBy(one.id) ? 'Corrected by' : 'Corrected')),
+    ...history.corrections.map(one => stepOf(one, 'Corrected up by')),
   ];
   steps.sort((one, other) => Number(one.recorded > other.recorded) - Number(one.recorded < other.recorded));
   return [
@@ -106,13 +108,19 @@ const stepOf = (one, title) =>
  */
 function reversalStep(history, reversal) {
   const [, original = reversal] = lineageOf(history, reversal);
-  const isUndo = isUndoing(history, reversal);
-  const title = isUndo && isRefund(reversal.id) ? 'Refunded' : !isUndo && isRefund(original.id) ? 'Refund undone' : 'Reversed';
+  const title = isUndoing(history, reversal) ? titleOfReturn(reversal) : titleOfUndoing(original);
   return {
     ...stepOf(reversal, reversal.status === 'posted' ? title : `Refund ${reversal.status}`),
     amount: refundedText(movesOf(original), movesOf(reversal)), note: reversal.metadata?.reason,
   };
 }
+
+/** @param {Api.Transaction} reversal It returns money to the payer. */
+const titleOfReturn = ({ id }) => orderCorrectedBy(id) ? 'Corrected down by' : isRefund(id) ? 'Refunded' : 'Reversed';
+
+/** @param {Api.Transaction} reversal The title is that of its own reversal. */
+const titleOfUndoing = ({ id }) =>
+  orderCorrectedBy(id) || replacementId(id) ? 'Charged again' : isRefund(id) ? 'Refund undone' : 'Reversal undone';
 
 /**
  * How a reservation has ended, or will.
@@ -125,7 +133,7 @@ function endOf(reservation, rest) {
   const last = postedBy(reservation);
   const amount = totalText(rest);
   if (resolution === null) {
-    const title = postAt ? 'Will be posted' : expiresAt ? 'Will expire' : 'Still reserved';
+    const title = isOverdue(reservation) ? 'Was due' : postAt ? 'Will be posted' : expiresAt ? 'Will expire' : 'Still reserved';
     return [{ recorded: AHEAD, at: postAt ?? expiresAt, title, amount }];
   }
 

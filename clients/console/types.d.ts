@@ -55,7 +55,7 @@ interface OrderHistory {
   captures: Api.Transaction[];
   /** Refunds and other reversals, with their own reversals. */
   reversals: Api.Transaction[];
-  /** The replacements that *Correct* has posted. */
+  /** The corrections that have charged more. Those that have charged less are reversals. */
   corrections: Api.Transaction[];
   /** False if it has too many steps to read. */
   isComplete: boolean;
@@ -96,20 +96,24 @@ interface Page {
   open(address: string, handed?: Pick<Page, 'file' | 'answers' | 'done'>): Promise<void>;
 }
 
-/** The content of the dialog. An action without fields begins with its review. */
+/**
+ * The content of the dialog. An action without fields begins with its review.
+ *
+ * The dialog prepares and reviews an action again before it sends anything. The review is out of date if the fields, the label, the shown
+ * text or the requests differ then. So read from the ledger what others may change, and do not take it from the page.
+ */
 interface Action {
   title: string;
   fields?: Child;
-  /** Writes nothing. Its error is shown in the form. */
+  /** Writes nothing, and takes the user's input only from the values. Its error is shown in the form. */
   review(values: URLSearchParams): Review | Promise<Review>;
 }
 
 type Review = Omit<Deed, 'title' | 'to'> & {
   shown: Child;
   to?: string;
-  recheck?: Recheck;
-  /** Asked when the user confirms. If it is false, the dialog sends nothing and shows a new review. */
-  isCurrent?: () => Promise<boolean>;
+  /** Compared in place of the requests, if these have parts that may change without harm, such as a timeout that counts from now. */
+  effect?: object;
 };
 
 /** What an order has charged, with its corrections and without its refunds. */
@@ -120,14 +124,7 @@ interface Price {
   /** The number of its corrections. */
   revision: number;
   moves: Move[];
-  /** The amounts that reversals with the ending `/reversal` have taken off. The ledger counts those as refunds. */
-  lowered: Move[];
-  /** The ids of its refunds and corrections. */
-  amendments: string[];
 }
-
-/** True for a refusal after which the dialog reviews its form again. */
-type Recheck = (refusal: { type?: string }) => boolean;
 
 /** An action as the user confirms it. It is stored as JSON. */
 interface Deed {

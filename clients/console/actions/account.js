@@ -9,6 +9,7 @@ import { choice, fact, field, h, InputError, put } from '../dom.js';
 import { readMoney } from '../format.js';
 import { debitNormalNotice, limitName, limitText } from '../limits.js';
 import { accountsOf } from '../lookup.js';
+import { limitFields, typedLimits } from './limits.js';
 import { batch, preview } from './preview.js';
 
 const SIDES = [['credit', 'credit: customers’ money, income, debts'], ['debit', 'debit: bank, cash, costs']];
@@ -27,20 +28,25 @@ export const ruleOf = ({ rules }, id) => rules.find(({ accounts }) => {
 /**
  * @param {string} ledger
  * @param {Api.Account} account
- * @returns {Action}
+ * @returns {Promise<Action>}
  */
-export const editName = (ledger, { id, metadata, revision }) => ({
-  title: `Edit the name of ${id}`,
-  fields: field('Name', { name: 'name', value: metadata?.name }),
-  review(values) {
-    // The request replaces all metadata, so the revision protects the changes of others.
-    const body = { metadata: { ...metadata, name: values.get('name') ?? undefined }, revision };
-    return {
-      label: 'Save the name', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body }],
-      shown: beforeAndAfter([['Name', metadata?.name, body.metadata.name]]),
-    };
-  },
-});
+export async function editName(ledger, { id }) {
+  const address = path(ledger, 'accounts', id);
+  /** @type {Api.Account} */
+  const { metadata, revision } = await ask(address);
+  return {
+    title: `Edit the name of ${id}`,
+    fields: field('Name', { name: 'name', value: metadata?.name }),
+    review(values) {
+      // The request replaces all metadata, so the revision protects the changes of others.
+      const body = { metadata: { ...metadata, name: values.get('name') ?? undefined }, revision };
+      return {
+        label: 'Save the name', writes: [{ method: 'PATCH', address, body }],
+        shown: beforeAndAfter([['Name', metadata?.name, body.metadata.name]]),
+      };
+    },
+  };
+}
 
 /**
  * @param {string} ledger
@@ -71,6 +77,7 @@ export async function newAccount(ledger) {
     fields: [
       field('Id, such as customers:42', { name: 'id', required: true, pattern: '.*\\S.*', autocapitalize: 'none', oninput }),
       field('Name', { name: 'name' }), terms,
+      h('details', h('summary', 'Debit limits (optional)'), h('div.stack', limitFields())),
     ],
     async review(values) {
       const { id, name, asset = '', normalSide, overdraft = '0' } = Object.fromEntries(values);
@@ -81,14 +88,16 @@ export async function newAccount(ledger) {
       const given = fromChart(id) ?? {
         asset: readAsset(asset, assets), normalSide, overdraft: overdraft === 'unlimited' ? overdraft : String(readMoney(overdraft, asset)),
       };
-      const write = batch(ledger, [{ open: { id, ...given, metadata: { name } } }]);
+      const debitLimits = typedLimits(values, given);
+      const limits = [...limitsOf(id).filter(({ per }) => !debitLimits.some(one => one.per === per)), ...debitLimits];
+      const write = batch(ledger, [{ open: { id, ...given, metadata: { name }, ...debitLimits.length > 0 && { debitLimits } } }]);
       await preview(write);
       return {
         label: `Open ${id}`, writes: [write], to: path(ledger, 'accounts', id),
         shown: [
           h('p', 'You cannot change the id, currency or normal side later.'),
-          h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given, limitsOf(id))),
-          limitsOf(id).length > 0 && debitNormalNotice(given),
+          h('dl.facts', fact('Id', id), name && fact('Name', name), factsOf(given, limits)),
+          limits.length > 0 && debitNormalNotice(given),
         ],
       };
     },

@@ -27,12 +27,20 @@ export const newTransaction = (ledger, account, id) => ({
   ],
   async review(values) {
     const [moves, memo] = [await typedMoves(ledger, values), values.get('memo')];
+    requireAmounts(moves);
     const expected = { id, moves, day: values.get('date'), reference: values.get('reference') ?? '', ...memo && { metadata: { memo } } };
     const flag = values.has('pastLimits') ? { pastLimits: true } : {};
     const review = await reviewOf(ledger, `Post ${totalText(moves)}`, submission(expected, flag), expected);
     return { ...review, shown: [flag.pastLimits && passedNote(), review.shown] };
   },
 });
+
+/** @param {Move[]} moves */
+export function requireAmounts(moves) {
+  if (moves.some(one => one.amount === '0')) {
+    throw new InputError('Enter an amount above zero.');
+  }
+}
 
 /** @param {string} name */
 export const expiryField = name => field('Expires (optional)', { name, type: 'date', min: dayAfter(today(), 1) });
@@ -50,7 +58,7 @@ export const submission = ({ id, moves, day, pending, reference, metadata }, fla
 /**
  * @param {string} ledger
  * @param {string[][]} transfers
- * @param {(row: number) => Child} [more] Further fields of each transfer.
+ * @param {(row: string) => Child} [more] Further fields of each transfer.
  */
 export const transferFields = (ledger, transfers, more) => rows('transfer', transfers, (row, [debit, credit, amount]) => [
   accountField(ledger, 'Debit', { name: `debit${row}`, value: debit }),

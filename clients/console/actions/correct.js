@@ -1,15 +1,14 @@
 // @ts-check
 // Corrects what an order has charged. The ledger moves only the difference, in one request.
 
-import { path, Problem } from '../api.js';
+import { path } from '../api.js';
 import { h, InputError } from '../dom.js';
 import { dateField } from '../fields.js';
-import { priceOf } from '../figures.js';
+import { figuresOf, movesMoney, priceOf } from '../figures.js';
 import { typed } from '../format.js';
 import { readHistory, readTransaction } from '../history.js';
-import { byPair, ownPairs, totalText } from '../payment.js';
+import { byPair, ownPairs, refundedText, totalText } from '../payment.js';
 import { transferFields, typedMoves } from './book.js';
-import { unchanged } from './current.js';
 import { passing } from './past-limits.js';
 import { balances, preview, summary, transfers } from './preview.js';
 import { totalField } from './shares.js';
@@ -17,44 +16,43 @@ import { totalField } from './shares.js';
 /**
  * @param {string} ledger
  * @param {Api.Transaction} shown A transaction of the order.
- * @param {Price} price As the page shows it.
- * @returns {Action}
+ * @returns {Promise<Action>}
  */
-export function correct(ledger, shown, price) {
-  const { order, moves: old } = price;
+export async function correct(ledger, shown) {
+  const history = await readHistory(ledger, await readTransaction(ledger, shown.id));
+  const price = priceOf(history);
+  if (price === null) {
+    throw Object.assign(new Error('All of it was refunded meanwhile.'), { title: 'Nothing is left to correct' });
+  }
+
+  const [{ order, moves: old }, { charged, refunded, word }] = [price, figuresOf(history)];
   const rows = transferFields(ledger, old.map(one => [one.debit, one.credit, typed(one.amount, one.asset)]));
   const inputs = /** @type {HTMLInputElement[]} */ ([...rows.querySelectorAll('[inputmode=decimal]')]);
-  const isCurrent = unchanged(price.amendments,
-    async () => priceOf(await readHistory(ledger, await readTransaction(ledger, shown.id)), shown)?.amendments);
   return {
     title: `Correct ${order.id}`,
     fields: [
       h('p', `The order has charged ${totalText(old)} in all, which stays in the books. Enter what it should have charged. `,
         'On the date below, the ledger posts the difference.'),
+      movesMoney(refunded) && h('p', h('strong', refundedText(charged, refunded)), ` is ${word}, and stays so. Do not deduct it.`),
       totalField(old, inputs, rows), rows, dateField(),
     ],
     async review(values) {
-      if (!await isCurrent()) {
-        const detail = 'It was refunded or corrected meanwhile. Nothing was changed. Reload the page.';
-        throw new Problem(422, { title: 'The payment has changed', detail });
-      }
-
       const moves = (await typedMoves(ledger, values)).filter(one => one.amount !== '0');
       if (moves.length === 0) {
         throw new InputError('Enter an amount above zero, or refund the payment.');
       }
 
-      return { ...await reviewCorrection(ledger, price, moves, values.get('date')), isCurrent };
+      return reviewCorrection(ledger, price, moves, values.get('date'));
     },
   };
 }
 
 /** @type {(ledger: string, price: Price, moves: Move[], day: string | null) => Promise<Review>} */
-async function reviewCorrection(ledger, { order, reference, revision, moves: old, lowered }, moves, day) {
+async function reviewCorrection(ledger, { order, reference, revision, moves: old }, moves, day) {
   const all = [...old, ...moves];
   const { flag, note } = await passing(ledger, all.flatMap(one => [one.debit, one.credit]));
-  const metadata = Object.fromEntries(ownPairs(order.metadata).filter(([key]) => key !== 'corrects'));
-  const asked = byPair([...moves, ...lowered]).map(({ debit, credit, amount }) => ({ debit, credit, amount }));
+  const metadata = Object.fromEntries(ownPairs(order.metadata));
+  const asked = byPair(moves).map(({ debit, credit, amount }) => ({ debit, credit, amount }));
   const body = { transfers: asked, revision, metadata, effectiveAt: day ?? undefined, ...flag };
   const write = { method: 'POST', address: path(ledger, 'transactions', order.id, 'correct'), body };
   const results = await preview(write);

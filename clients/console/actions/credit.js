@@ -8,7 +8,7 @@ import { dayAfter, readMoney, today, unit } from '../format.js';
 import { accountsOf } from '../lookup.js';
 import { CREDIT_ENDING, totalText, USUAL_GIVERS } from '../payment.js';
 import { ruleOf } from './account.js';
-import { expiryField, submission } from './book.js';
+import { expiryField, requireAmounts, submission } from './book.js';
 import { balances, batch, preview, reviewOf, summary } from './preview.js';
 
 // The chance that so many ids for each shard all miss one shard is below 1 in 20,000.
@@ -39,6 +39,7 @@ export async function giveCredit(books, { id: credit, asset }, id) {
     review(values) {
       const { amount = '', reason, debit, postAt, expiresAt } = Object.fromEntries(values);
       const moves = [{ debit, credit, asset, amount: String(readMoney(amount, asset)), expiresAt }];
+      requireAmounts(moves);
       const gift = { id: id + CREDIT_ENDING, moves, metadata: { reason }, ...postAt ? { pending: { postAt } } : { day: null } };
       return reviewOf(ledger, `Give ${totalText(moves)}`, submission(gift), gift)
         .catch(error => isApart(error) ? fromSameShard(books, gift) : Promise.reject(error));

@@ -5,11 +5,12 @@ import { ask, path } from '../api.js';
 import { reservedOf } from '../decline.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { h, later } from '../dom.js';
+import { volatile } from '../draft.js';
 import { checkbox } from '../fields.js';
 import { counted } from '../format.js';
 import { chunks } from '../lookup.js';
 import { outgoingList, outgoingText, readOutgoing } from '../outgoing.js';
-import { unchanged } from './current.js';
+import { isOverdue } from '../payment.js';
 import { batch } from './preview.js';
 
 /** @import { Group, Outgoing } from '../outgoing.js' */
@@ -22,9 +23,6 @@ const IN_PART = 'The account’s page lists the payments that are still pending.
 /** @type {Record<Group['noun'], string>} */
 const FATES = { 'scheduled payment': 'will wait until the freeze ends', reservation: 'can be captured despite the freeze' };
 
-/** @type {Recheck} */
-const recheck = refusal => refusal.type === 'urn:synod:problem:account-changed';
-
 /**
  * @param {string} ledger
  * @param {Api.Account} account
@@ -32,28 +30,24 @@ const recheck = refusal => refusal.type === 'urn:synod:problem:account-changed';
  * @returns {Promise<Action>}
  */
 export async function freeze(ledger, account, mayVoid) {
-  const [title, first] = [`Freeze ${account.id}`, await readOutgoing(ledger, account)];
+  const [title, outgoing] = [`Freeze ${account.id}`, await readOutgoing(ledger, account)];
+
+  // New payments of the account must not delay its freeze. Only those that the user voids are part of the decision.
   return {
     title,
-    fields: first.groups.length === 0 ? undefined : [
-      h('p', EFFECT), warnings(ledger, first),
-      mayVoid && first.groups.map(({ noun, payments }) => checkbox(`Also void ${counted(payments.length, noun)}`, 'void', noun)),
-    ],
+    fields: outgoing.groups.length > 0 && volatile(h('p', EFFECT), warnings(ledger, outgoing),
+      mayVoid && outgoing.groups.map(({ noun, payments }) => checkbox(`Also void ${counted(payments.length, noun)}`, 'void', noun))),
     async review(values) {
-      const nouns = values.getAll('void');
-      const [change, outgoing] = await Promise.all([
-        changeStatus(ledger, account, 'frozen'), nouns.length > 0 ? readOutgoing(ledger, account) : first,
-      ]);
+      const [nouns, change] = [values.getAll('void'), await changeStatus(ledger, account, 'frozen')];
       const chosen = outgoing.groups.filter(one => nouns.includes(one.noun));
       const { length } = chosen.flatMap(one => one.payments);
       return {
-        label: length > 0 ? `${title} and void ${counted(length, 'payment')}` : title, isGrave: length > 0, recheck,
+        label: length > 0 ? `${title} and void ${counted(length, 'payment')}` : title, isGrave: length > 0,
         writes: [change.write, ...chosen.flatMap(one => voidsOf(ledger, one))],
         inPart: `The account is frozen, but some payments were not voided. ${IN_PART}`,
-        isCurrent: length > 0 ? areUnchanged(ledger, account, chosen) : undefined,
         shown: [
           h('p', EFFECT), change.shown, chosen.map(one => voided(ledger, one)),
-          warnings(ledger, { ...outgoing, groups: outgoing.groups.filter(one => !chosen.includes(one)) }),
+          volatile(warnings(ledger, { ...outgoing, groups: outgoing.groups.filter(one => !chosen.includes(one)) })),
         ],
       };
     },
@@ -65,10 +59,9 @@ export const unfreeze = (ledger, account) => ({
   title: `Unfreeze ${account.id}`,
   async review() {
     const [{ write, shown }, { groups }] = await Promise.all([changeStatus(ledger, account, 'open'), readOutgoing(ledger, account)]);
-    const due = groups.map(one => ({ ...one, payments: one.payments.filter(({ postAt }) => postAt && Date.parse(postAt) <= Date.now()) }))
-      .filter(one => one.payments.length > 0);
+    const due = groups.map(one => ({ ...one, payments: one.payments.filter(isOverdue) })).filter(one => one.payments.length > 0);
     return {
-      label: `Unfreeze ${account.id}`, writes: [write], recheck,
+      label: `Unfreeze ${account.id}`, writes: [write],
       shown: [
         h('p', 'The account can pay again.'), shown,
         due.map(one => h('div.note.warning', h('strong', `${outgoingText(one)} will post at once`), outgoingList(ledger, one))),
@@ -108,7 +101,7 @@ const voidAll = (ledger, account, noun) => ({
 
     return {
       label: `Void ${counted(group.payments.length, 'payment')}`, isGrave: true, writes: voidsOf(ledger, group), goesOn: true,
-      inPart: `The ledger refused these voids. ${IN_PART}`, isCurrent: areUnchanged(ledger, account, [group]), shown: voided(ledger, group),
+      inPart: `The ledger refused these voids. ${IN_PART}`, shown: voided(ledger, group),
     };
   },
 });
@@ -124,14 +117,6 @@ async function changeStatus(ledger, { id }, status) {
   /** @type {Api.Account} */
   const { status: before, revision } = await ask(address);
   return { write: { method: 'PATCH', address, body: { status, revision } }, shown: beforeAndAfter([['Status', before, status]]) };
-}
-
-/** @type {(ledger: string, account: Api.Account, chosen: Group[]) => () => Promise<boolean>} */
-function areUnchanged(ledger, account, chosen) {
-  /** @param {Group[]} groups */
-  const factsOf = groups => groups.filter(one => chosen.some(({ noun }) => noun === one.noun))
-    .flatMap(one => one.payments).map(one => `${one.id} ${one.pays}`);
-  return unchanged(factsOf(chosen), async () => factsOf((await readOutgoing(ledger, account)).groups));
 }
 
 /** @type {(ledger: string, group: Group) => Write[]} */

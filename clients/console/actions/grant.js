@@ -4,11 +4,11 @@
 import { ask, path } from '../api.js';
 import { action } from '../dialog.js';
 import { field, h } from '../dom.js';
-import { amount, dateAndTime, dayAfter, moneyText, period, today } from '../format.js';
-import { isExpired } from '../grants.js';
+import { volatile } from '../draft.js';
+import { amount, dateAndTime, dayAfter, dayOf, moneyText, period, today } from '../format.js';
+import { isExpired, unspentOf } from '../grants.js';
 import { sum } from '../payment.js';
 import { table } from '../table.js';
-import { unchanged } from './current.js';
 
 /** @type {(page: Page, grant: Api.ListedGrant) => Child} */
 export const grantActions = (page, grant) => !isExpired(grant) && h('div.actions',
@@ -29,7 +29,13 @@ const extendGrant = (ledger, grant) => ({
   async review(values) {
     const day = values.get('expires') ?? '';
     const all = await affected(ledger, grant);
-    return { label: `Expire on ${period(day)}`, writes: [change(ledger, grant, day)], shown: comparison(grant, all, period(day)) };
+    return {
+      label: `Expire on ${period(day)}`, writes: [change(ledger, grant, day)],
+      shown: [
+        all.some(one => dayOf(one.expiresAt) > day) && h('div.note.warning', h('strong', 'This shortens the credit')),
+        comparison(grant, all, period(day)),
+      ],
+    };
   },
 });
 
@@ -43,11 +49,10 @@ const endGrant = (ledger, grant) => ({
   async review() {
     const all = await affected(ledger, grant);
     return {
-      label: `End ${moneyText(sum(all.map(one => one.left)), grant.asset)}`, isGrave: true, writes: [change(ledger, grant, 'now')],
-      isCurrent: unchanged(all, () => affected(ledger, grant)),
+      label: `End ${moneyText(sum(all.map(unspentOf)), grant.asset)}`, isGrave: true, writes: [change(ledger, grant, 'now')],
       shown: [
         comparison(grant, all, 'now'),
-        h('p', 'The amount left returns to the giver, except what open pending transactions still need. You cannot undo this.'),
+        h('p', 'The unspent amount returns to the giver, except what open pending transactions still need. You cannot undo this.'),
       ],
     };
   },
@@ -79,6 +84,6 @@ const comparison = ({ account, transaction, asset }, all, after) => [
   table('table', [
     ['Expires', 'name', one => dateAndTime(one.expiresAt)],
     ['New expiry', '', () => after],
-    ['Left', 'number', one => amount(one.left, asset)],
+    ['Unspent', 'number', one => volatile(h('span', amount(unspentOf(one), asset)))],
   ], all),
 ];

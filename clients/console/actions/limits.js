@@ -4,10 +4,10 @@
 import { ask, path } from '../api.js';
 import { beforeAndAfter } from '../dialog.js';
 import { choice, field, h, InputError } from '../dom.js';
+import { volatile } from '../draft.js';
 import { checkbox } from '../fields.js';
 import { amount, readMoney, time, typed, unit } from '../format.js';
 import { debitNormalNotice, extraOf, limitName, limitText, PERIODS, roomOf, thresholdsOf, WEEKDAYS } from '../limits.js';
-import { unchanged } from './current.js';
 
 const MAX_THRESHOLDS = 10;
 
@@ -16,10 +16,12 @@ const MAX_THRESHOLDS = 10;
 /**
  * @param {string} ledger
  * @param {Api.Account} account
- * @returns {Action}
+ * @returns {Promise<Action>}
  */
-export function editLimits(ledger, account) {
-  const { id, asset, revision } = account;
+export async function editLimits(ledger, { id }) {
+  /** @type {Api.Account} */
+  const account = await ask(path(ledger, 'accounts', id));
+  const { asset, revision } = account;
   const limits = account.debitLimits ?? [];
   const unknown = limits.filter(limit => !PERIODS.includes(limit.per));
   const oldOf = (/** @type {string} */ per) => limits.find(limit => limit.per === per);
@@ -28,8 +30,7 @@ export function editLimits(ledger, account) {
     title: `Edit the debit limits of ${id}`,
     fields: [
       debitNormalNotice(account),
-      PERIODS.map(per => fieldsOf(per, asset, oldOf(per))),
-      h('p.quiet', 'Leave an amount empty for no limit. 0 refuses every debit. A warning is an event for your webhooks.'),
+      limitFields(asset, limits),
       unknown.map(limit => h('p.quiet', `The ${limitName(limit.per).toLowerCase()} stays as it is.`)),
     ],
     review(values) {
@@ -38,17 +39,16 @@ export function editLimits(ledger, account) {
         throw new InputError('No limit has changed. Edit one, or cancel.');
       }
 
-      // The request replaces all limits, so the revision protects the changes of others. The review shows each removal, and that
-      // the limits of a debit-normal account cap what comes in.
-      const capsIncoming = account.normalSide === 'debit' || undefined;
-      const debitLimits = [...changes.flatMap(({ wanted }) => wanted ? { ...wanted, capsIncoming } : []), ...unknown.map(withoutUse)];
+      // The request replaces all limits, so the revision protects the changes of others. The review shows each removal.
+      const debitLimits = [...typedLimits(values, account, limits), ...unknown.map(withoutUse)];
       const removeLimits = changes.filter(({ old, wanted }) => old && !wanted).map(({ per }) => per);
       const body = { debitLimits, removeLimits, revision };
       return {
         label: 'Save the limits', writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body }],
+        effect: { debitLimits, removeLimits },
         shown: [
           debitLimits.length > 0 && debitNormalNotice(account),
-          changes.map(change => effectsOf(change, asset)),
+          volatile(changes.map(change => effectsOf(change, asset))),
           beforeAndAfter(changes.map(({ per, old, wanted }) => [limitName(per), shown(old), shown(wanted)])),
         ],
       };
@@ -56,13 +56,31 @@ export function editLimits(ledger, account) {
   };
 }
 
-/** @type {(per: string, asset: string, old?: Api.DebitLimit) => Child} */
+/**
+ * @param {string} [asset] A new account's is not known yet.
+ * @param {Api.DebitLimit[]} old
+ */
+export const limitFields = (asset, old = []) => [
+  PERIODS.map(per => fieldsOf(per, asset, old.find(one => one.per === per))),
+  h('p.quiet', 'Leave an amount empty for no limit. 0 refuses every debit. A warning is an event for your webhooks.'),
+];
+
+/**
+ * The limits of these fields, for a request. A review must show `debitNormalNotice`, since they confirm what it says.
+ * @type {(values: URLSearchParams, account: {asset: string, normalSide: string}, old?: Api.DebitLimit[]) => Api.LimitTerms[]}
+ */
+export const typedLimits = (values, { asset, normalSide }, old = []) => PERIODS
+  .flatMap(per => readLimit(values, per, asset, old.find(one => one.per === per)) ?? [])
+  .map(limit => ({ ...limit, capsIncoming: normalSide === 'debit' || undefined }));
+
+/** @type {(per: string, asset?: string, old?: Api.DebitLimit) => Child} */
 function fieldsOf(per, asset, old) {
   /** @type {(label: string, name: string, value: number | null | undefined, max: number) => Child} */
   const numberField = (label, name, value, max) => field(label, { name: `${per}.${name}`, value, type: 'number', min: 1, max });
   const weekdays = WEEKDAYS.map((name, i) => [String(i + 1), name]);
   return h('div.row.limit', { role: 'group', 'aria-label': `Each ${per}` },
-    field(`${limitName(per)} in ${unit(asset)}`, { name: per, value: old && typed(old.amount, asset), inputmode: 'decimal' }),
+    field(asset ? `${limitName(per)} in ${unit(asset)}` : limitName(per),
+      { name: per, value: old && asset && typed(old.amount, asset), inputmode: 'decimal' }),
     field('Warn at % used', { name: `${per}.warnAtPercent`, value: thresholdsOf(old).join(', '), placeholder: '50, 80, 100' }),
     per === 'week' && choice('Week begins on', 'week.startDay', weekdays, String(old?.startDay ?? 1)),
     per === 'month' && numberField('Month begins on day', 'startDay', old?.startDay, 31));
@@ -138,19 +156,18 @@ function effectsOf({ per, old, wanted }, asset) {
  * @returns {Promise<Action>}
  */
 export async function adjustPeriod(ledger, { id, asset }, per) {
-  const { limit: first } = await readPeriod(ledger, id, per);
+  const { limit, others, revision } = await readPeriod(ledger, id, per);
   return {
     title: `Adjust this ${per} for ${id}`,
     fields: [
-      h('p', `The ${limitName(per).toLowerCase()} of `, amount(first.amount, asset), ' resets at ', time(first.resetsAt),
+      h('p', `The ${limitName(per).toLowerCase()} of `, amount(limit.amount, asset), ' resets at ', time(limit.resetsAt),
         '. These changes end then.'),
       field(`Extra amount in ${unit(asset)}`,
-        { name: 'extra', value: extraOf(first) > 0n ? typed(extraOf(first), asset) : null, inputmode: 'decimal' }),
+        { name: 'extra', value: extraOf(limit) > 0n ? typed(extraOf(limit), asset) : null, inputmode: 'decimal' }),
       checkbox('Reset the used amount to 0', 'reset'),
     ],
-    async review(values) {
+    review(values) {
       const [extra, reset] = [readMoney(values.get('extra') ?? '0', asset), values.has('reset')];
-      const { limit, others, revision } = await readPeriod(ledger, id, per);
       if (extra === extraOf(limit) && (!reset || limit.used === '0')) {
         throw new InputError(reset ? 'Nothing has changed: the used amount is 0 already.'
           : 'Nothing has changed. Enter another extra amount, or reset the used amount.');
@@ -159,26 +176,22 @@ export async function adjustPeriod(ledger, { id, asset }, per) {
       // With the revision and the period as read, a repeat or a colleague's second reset cannot forgive later spending.
       const thisPeriod = { per, resetsAt: limit.resetsAt, extra: String(extra), reset };
       const after = { ...limit, extra: String(extra), used: reset ? '0' : limit.used };
-
-      // Spending changes what a reset forgives, but not what an extra amount gives.
-      /** @param {{limit: Api.DebitLimit, revision?: number}} now */
-      const factsOf = now => [now.revision, now.limit.resetsAt, reset && now.limit.used];
+      const comparison = beforeAndAfter([
+        ['Extra', amount(extraOf(limit), asset), amount(extra, asset)],
+        ['Used', amount(limit.used, asset), amount(after.used, asset)],
+        ['Left', amount(roomOf(limit), asset), amount(roomOf(after), asset)],
+      ]);
       return {
         label: `Adjust this ${per}`,
         writes: [{ method: 'PATCH', address: path(ledger, 'accounts', id), body: { thisPeriod, revision } }],
-        isCurrent: unchanged(factsOf({ limit, revision }), async () => factsOf(await readPeriod(ledger, id, per))),
-        recheck: refusal => refusal.type === 'urn:synod:problem:account-changed',
         shown: [
-          limit.resetsAt !== first.resetsAt && h('p', `A new ${per} has begun. These changes end at `, time(limit.resetsAt), '.'),
           reset && h('p', 'Transactions that are pending now give nothing back to this limit if they are voided.'),
-          beforeAndAfter([
-            ['Extra', amount(extraOf(limit), asset), amount(extra, asset)],
-            ['Used', amount(limit.used, asset), amount(after.used, asset)],
-            ['Left', amount(roomOf(limit), asset), amount(roomOf(after), asset)],
-          ]),
-          others.filter(other => roomOf(other) < roomOf(after)).map(other => h('div.note.warning',
+
+          // Spending changes what a reset forgives, but not what an extra amount gives.
+          reset ? comparison : volatile(comparison),
+          volatile(others.filter(other => roomOf(other) < roomOf(after)).map(other => h('div.note.warning',
             h('strong', `The ${limitName(other.per).toLowerCase()} leaves only `, amount(roomOf(other), asset)),
-            h('p', 'Adjust that limit too, if the account is to pay more.'))),
+            h('p', 'Adjust that limit too, if the account is to pay more.')))),
         ],
       };
     },

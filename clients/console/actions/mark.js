@@ -6,13 +6,14 @@ import { beforeAndAfter } from '../dialog.js';
 import { field, h, InputError } from '../dom.js';
 import { rows } from '../fields.js';
 import { counted } from '../format.js';
+import { readTransaction } from '../history.js';
 
 /**
  * @param {string} ledger
  * @param {Api.Transaction} transaction
  * @returns {Action}
  */
-export function mark(ledger, { id, metadata, revision }) {
+export function mark(ledger, { id, metadata }) {
   const pairs = Object.entries(metadata ?? {});
   return {
     title: `Update the metadata of ${id}`,
@@ -21,7 +22,7 @@ export function mark(ledger, { id, metadata, revision }) {
       rows('pair', [...pairs, []], (row, [key, value]) =>
         [field('Key', { name: `key${row}`, value: key, autofocus: !key }), field('Value', { name: `value${row}`, value })]),
     ],
-    review(values) {
+    async review(values) {
       const edited = values.getAll('row')
         .map(row => ['key', 'value'].map((name, i) => unlessEdited(pairs[Number(row)]?.[i], values.get(name + row) ?? '')))
         .filter(pair => pair.some(Boolean));
@@ -35,10 +36,13 @@ export function mark(ledger, { id, metadata, revision }) {
         throw new InputError('You have not changed anything.');
       }
 
+      // Only the edited keys are sent, so other changes since the page was loaded stay.
+      const { metadata: present, revision } = await readTransaction(ledger, id);
+      const now = new Map(Object.entries(present ?? {}));
       const body = { metadata: Object.fromEntries(keys.map(key => [key, after.get(key) ?? null])), revision };
       return {
         label: `Save ${counted(keys.length, 'change')}`, writes: [{ method: 'PATCH', address: path(ledger, 'transactions', id), body }],
-        shown: beforeAndAfter(keys.map(key => [key, before.get(key), after.get(key)])),
+        shown: beforeAndAfter(keys.map(key => [key, now.get(key), after.get(key)])),
       };
     },
   };

@@ -3,6 +3,7 @@
 
 import { path, Problem, send } from '../api.js';
 import { fact, h } from '../dom.js';
+import { volatile } from '../draft.js';
 import { amount, dayOf, figure, moneyText, period } from '../format.js';
 import { named } from '../links.js';
 import { accountsOf } from '../lookup.js';
@@ -58,19 +59,6 @@ export async function reviewOf(ledger, label, item, expected) {
   };
 }
 
-/**
- * The frozen accounts whose balance these transfers lower.
- * @param {string} ledger
- * @param {Move[]} moves
- */
-export async function frozenPayers(ledger, moves) {
-  const accounts = await accountsOf(ledger, sidesOf(moves));
-  return netDebits(moves).filter(({ account, net }) => {
-    const { status, normalSide } = accounts.get(account) ?? {};
-    return status === 'frozen' && (normalSide === 'credit' ? net > 0n : net < 0n);
-  }).map(one => one.account);
-}
-
 /** @param {string} id On a phone, it wraps after a colon and not within a number. */
 const wrapping = id => id.split(/(?<=:)/).map(part => [part, h('wbr')]);
 
@@ -108,10 +96,10 @@ export async function balances(ledger, moves, results, due = lapsesOf(results)) 
   });
   const lapses = due.map(one => h('p', h('strong', moneyText(one.amount, one.asset)),
     ` returns to the grant ${one.transaction}, which has expired. It lapses at once, from ${one.account} to ${one.giver}.`));
-  return [lapses, table('table.stacked', [
+  return [lapses, volatile(table('table.stacked', [
     ['Account', 'name', one => named(one.account, one.before?.metadata?.name)],
     ['Balance now', 'number quiet', one => one.before ? figure(one.before.balance, one.asset) : 'new account'],
     ['Balance after', 'number', one => one.balance ? h('strong', amount(one.balance, one.asset)) : '—'],
     ['Available after', 'number quiet', one => one.available ? figure(one.available, one.asset) : '—'],
-  ], lines)];
+  ], lines))];
 }

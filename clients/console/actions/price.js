@@ -9,7 +9,6 @@ import { readMoney, typed } from '../format.js';
 import { readHistory, readTransaction } from '../history.js';
 import { settlementOf } from '../links.js';
 import { byPair, reservedBy, sum, totalText } from '../payment.js';
-import { currentFields } from './current.js';
 import { reviewOf } from './preview.js';
 import { totalField } from './shares.js';
 
@@ -28,8 +27,8 @@ import { totalField } from './shares.js';
  */
 export async function settle({ ledger: { name: ledger }, rights }, reservation, previewId) {
   const { id, reference } = reservation;
-  const amounts = await currentFields(() => readEstimate(ledger, id), amountsOf,
-    () => ({ title: 'The reservation has changed', detail: 'It was captured, or has ended.' }));
+  const estimate = await readEstimate(ledger, id);
+  const [{ left, captured, status }, amounts] = [estimate, amountsOf(estimate)];
   return {
     title: `Settle ${reference || id}`,
     fields: [
@@ -37,7 +36,7 @@ export async function settle({ ledger: { name: ledger }, rights }, reservation, 
       dateField(),
     ],
     async review(values) {
-      const { facts: { left, captured, status }, typed: due, isCurrent } = await amounts.read(values);
+      const due = amounts.read(values);
       const moves = due.filter(one => one.amount !== '0');
       if (moves.length === 0) {
         throw new InputError('Enter an amount above zero. To charge nothing, void the transaction, or leave it expired.');
@@ -58,15 +57,22 @@ export async function settle({ ledger: { name: ledger }, rights }, reservation, 
       const review = await (isCovered ? reviewOf(ledger, label, { post }, { id, moves: due, day })
         : reviewOf(ledger, label, { submit }, { id: await settlementOf(id), moves, day, reference, pastOverdraft: workIsDone }));
       const body = { amounts: withCaptures(due, captured), workIsDone, effectiveAt };
-      return { ...review, writes: [{ method: 'POST', address: path(ledger, 'transactions', id, 'settle'), body }], isCurrent };
+      return { ...review, writes: [{ method: 'POST', address: path(ledger, 'transactions', id, 'settle'), body }] };
     },
   };
 }
 
+/** @type {(steps: Api.Transaction[], reservation: Api.Transaction) => boolean} After its timeout, it is charged once. */
+export const isSettleable = (steps, { id, status }) => status === 'pending' || (status === 'expired' && steps.at(-1)?.id === id);
+
 /** @type {(ledger: string, id: string) => Promise<Estimate>} */
 async function readEstimate(ledger, id) {
   const reservation = await readTransaction(ledger, id);
-  const { captures } = await readHistory(ledger, reservation);
+  const { steps, captures } = await readHistory(ledger, reservation);
+  if (!isSettleable(steps, reservation)) {
+    throw Object.assign(new Error('It was settled, captured, voided or replaced meanwhile.'), { title: 'The reservation has ended' });
+  }
+
   const own = captures.filter(one => one.partOf === id);
   const left = reservedBy(reservation)
     .map((one, i) => ({ ...one, amount: String(BigInt(one.amount) - sum(own.map(part => part.transfers[i].amount))) }));

@@ -67,7 +67,7 @@ export function saving(ledger, result, { summary, ticked, requireCurrent }) {
       }
 
       return {
-        label: `Save ${counted(writes.length, 'change')}`, writes: writes.map(flagged), isCurrent: requireCurrent,
+        label: `Save ${counted(writes.length, 'change')}`, writes: writes.map(flagged),
         inPart: 'Only some changes were saved. Save again to finish.',
         shown: [
           ticked > 0 && warning(`This does not save your selection of ${counted(ticked, 'item')}. Cancel, and press its button first.`),

@@ -3,7 +3,7 @@
 
 import { ask, path, Problem } from '../api.js';
 import { refundablesOf } from '../figures.js';
-import { isExpired } from '../grants.js';
+import { isExpired, unspentOf } from '../grants.js';
 import { existingAccounts, transactionsOf } from '../lookup.js';
 import { isGrant, movesOf } from '../payment.js';
 import { batch, preview } from './preview.js';
@@ -84,7 +84,8 @@ async function withinGrants({ ledger, rights }, gift, unreversed) {
 
     const grant = holders.get(move.credit)?.grants?.find(one =>
       one.transaction === change.transaction && (one.originalExpiresAt ?? one.expiresAt) === change.expiresAt && !isExpired(one));
-    return BigInt(grant?.left ?? 0) < BigInt(move.amount) ? { ...move, amount: grant?.left ?? '0' } : move;
+    const unspent = grant ? unspentOf(grant) : 0n;
+    return unspent < BigInt(move.amount) ? { ...move, amount: String(unspent) } : move;
   });
   return { left, pastOverdraft: unreversed.map((move, i) => unexpired.some(id => id === move.credit) ? move : left[i]) };
 }

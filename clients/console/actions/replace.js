@@ -3,59 +3,59 @@
 
 import { path, Problem } from '../api.js';
 import { field, h, InputError } from '../dom.js';
-import { dateAndTime, dayOf, moneyText, readMoney, typed } from '../format.js';
-import { movesOf, payersOf, reversed, sum, totalText } from '../payment.js';
-import { currentFields } from './current.js';
+import { counted, dateAndTime, dayOf, moneyText, readMoney, typed } from '../format.js';
+import { movesOf, remainingOf, sum, totalText } from '../payment.js';
 import { balances, batch, preview, summary } from './preview.js';
-import { capturedMeanwhile, stillReserved } from './settle.js';
+import { capturedNote, readPending } from './settle.js';
 import { totalField } from './shares.js';
 
 const DAY = 86_400_000;
 
 /**
  * @param {string} ledger
- * @param {Api.Transaction} reservation
+ * @param {Api.Transaction} shown
  * @param {string} id
  * @returns {Promise<Action>}
  */
-export async function replace(ledger, reservation, id) {
+export async function replace(ledger, shown, id) {
+  const reservation = await readPending(ledger, shown);
   const [{ id: replaces, reference, bounds, postAt }, metadata] = [reservation, reservation.metadata ?? {}];
-  const verb = postAt ? 'posts' : 'expires';
-  const amounts = await currentFields(() => stillReserved(ledger, reservation), left => amountsOf(reservation, left), capturedMeanwhile);
+  const [verb, left] = [postAt ? 'posts' : 'expires', remainingOf(reservation)];
+  const amounts = reservation.total ? byTotal(left) : byTransfer(withExpiries(reservation, left));
 
-  /** @type {Recheck} */
-  const recheck = refusal => refusal.type === 'urn:synod:problem:remaining-changed';
-
-  /** @type {(values: URLSearchParams, isLastTry?: boolean) => Promise<Review>} */
-  async function review(values, isLastTry = false) {
-    const { facts: left, typed: { transfers, total, moves: typedMoves }, isCurrent } = await amounts.read(values);
+  /** @type {Action['review']} */
+  async function review(values) {
+    const [{ transfers, total, moves: typedMoves, isSame }, days] = [amounts.read(values), Number(values.get('days'))];
     if (transfers.length === 0 || total === '0') {
       throw new InputError('Enter an amount above zero, or void the transaction.');
     }
 
-    const { end, pending } = termsOf(reservation, Number(values.get('days')));
-    const ifRemaining = left.map(one => one.amount);
-    const write = batch(ledger, [{ submit: { id, replaces, ifRemaining, transfers, total, pending, reference, metadata, bounds } }]);
-    const results = await preview(write).catch(error => !isLastTry && recheck(error) ? null : explainApart(error));
-    if (results === null) {
-      return review(values, true);
+    if (isSame && days === 0) {
+      throw new InputError('Nothing has changed. Edit an amount or the days, or cancel.');
     }
 
+    const { end, pending } = termsOf(reservation, days);
+    const submit = { id, replaces, ifRemaining: left.map(one => one.amount), transfers, total, reference, metadata, bounds };
+    const write = batch(ledger, [{ submit: { ...submit, pending } }]);
+    const results = await preview(write).catch(explainApart);
     const moves = typedMoves ?? movesOf({ ...reservation, transfers: results[0].transfers ?? [] });
     const successor = { id, moves, reference, metadata, pending };
+    const ending = days > 0 ? `It ${verb} in ${counted(days, 'day')}` : end ? [`It ${verb} `, dateAndTime(end)] : 'It has no end';
     return {
-      label: `Reserve ${totalText(moves)}`, writes: [write], to: path(ledger, 'transactions', id), recheck, isCurrent,
+      label: `Reserve ${totalText(moves)}`, writes: [write], effect: submit, to: path(ledger, 'transactions', id),
       expected: [successor, { id: replaces, moves: left, isVoided: true, replacedBy: id }],
       shown: [
-        h('p', `A pending transaction with a new id replaces ${replaces}. `,
-          end ? [`It ${verb} `, dateAndTime(end)] : 'It has no end', '.'),
+        h('p', `A pending transaction with a new id replaces ${replaces}. `, ending, '.'),
         summary(successor), await balances(ledger, left.map(one => ({ ...one, amount: '0' })), results),
       ],
     };
   }
 
-  const days = field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 });
-  return { title: `Change ${reference || replaces}`, fields: [amounts.fields, days], review };
+  const fields = [
+    capturedNote(reservation, 'Enter only the amount to reserve beyond that.'), amounts.fields,
+    field(`Days until it ${verb} (default: unchanged)`, { name: 'days', type: 'number', min: 1, max: 3650 }),
+  ];
+  return { title: `Change ${reference || replaces}`, fields, review };
 }
 
 /**
@@ -73,18 +73,11 @@ function termsOf({ postAt, expiresAt }, days) {
 const withExpiries = ({ grantChanges }, left) => left.map((move, i) =>
   ({ ...move, expiresAt: grantChanges?.find(one => one.transfer === i && one.kind === 'given')?.expiresAt }));
 
-/** @type {(reservation: Api.Transaction, left: Move[]) => Amounts} */
-function amountsOf(reservation, left) {
-  const amounts = reservation.total ? byTotal(left) : byTransfer(withExpiries(reservation, left));
-  const captured = [...movesOf(reservation), ...reversed(left)];
-  const note = payersOf(captured).length > 0
-    && h('p', h('strong', totalText(captured)), ' is captured and stays posted. Enter only the amount to reserve beyond that.');
-  return { ...amounts, fields: [note, amounts.fields] };
-}
-
 /**
  * The fields for the new amounts. With a total there are no moves, since the ledger computes them.
- * @typedef {{fields: Child, read: (values: URLSearchParams) => {transfers: object[], total?: string, moves?: Move[]}}} Amounts
+ * @typedef {object} Amounts
+ * @property {Child} fields
+ * @property {(values: URLSearchParams) => {transfers: object[], total?: string, moves?: Move[], isSame: boolean}} read
  */
 
 /** @type {(left: Move[]) => Amounts} */
@@ -94,9 +87,10 @@ function byTransfer(left) {
   return {
     fields: [totalField(left, [...each.querySelectorAll('input')], each), each],
     read(values) {
-      const moves = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }))
-        .filter(one => one.amount !== '0');
+      const all = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
+      const moves = all.filter(one => one.amount !== '0');
       return {
+        isSame: all.every((one, i) => one.amount === left[i].amount),
         moves: moves.map(one => ({ ...one, expiresAt: one.expiresAt && dayOf(one.expiresAt) })),
         transfers: moves.map(({ debit, credit, amount, expiresAt }) => ({ debit, credit, amount, expiresAt })),
       };
@@ -105,12 +99,16 @@ function byTransfer(left) {
 }
 
 /** @type {(left: Move[]) => Amounts} An application can post by total only if the successor has one too. */
-const byTotal = left => ({
-  fields: amountField('Total', 'total', sum(left.map(one => one.amount)), left[0].asset),
-  read: values => ({
-    transfers: left.map(({ debit, credit }) => ({ debit, credit })), total: String(readMoney(values.get('total') ?? '0', left[0].asset)),
-  }),
-});
+function byTotal(left) {
+  const [before, { asset }] = [sum(left.map(one => one.amount)), left[0]];
+  return {
+    fields: amountField('Total', 'total', before, asset),
+    read(values) {
+      const total = readMoney(values.get('total') ?? '0', asset);
+      return { transfers: left.map(({ debit, credit }) => ({ debit, credit })), total: String(total), isSame: total === before };
+    },
+  };
+}
 
 /** @type {(label: string, name: string, minor: bigint, asset: string) => Child} */
 const amountField = (label, name, minor, asset) =>

@@ -2,7 +2,7 @@
 // The words for reversing each kind of transaction. The request is always the same, but only some reversals pay the customer.
 
 import { isUndoing } from '../figures.js';
-import { isRefund } from '../links.js';
+import { isRefund, orderCorrectedBy } from '../links.js';
 import { CREDIT_ENDING, isGrant, USUAL_GIVERS } from '../payment.js';
 
 /**
@@ -17,6 +17,7 @@ import { CREDIT_ENDING, isGrant, USUAL_GIVERS } from '../payment.js';
 const OF = {
   payment: { button: 'Refund', verb: 'Refund', confirm: amount => `Refund ${amount}` },
   refund: { button: 'Undo this refund', verb: 'Undo', confirm: amount => `Charge ${amount} again`, loses: 'pays' },
+  correction: { button: 'Undo this correction', verb: 'Undo', confirm: amount => `Charge ${amount} again`, loses: 'pays' },
   credit: { button: 'Take back', verb: 'Take back', confirm: amount => `Take back ${amount}`, loses: 'loses' },
   reversal: { button: 'Undo this reversal', verb: 'Undo', confirm: amount => `Post ${amount} again`, loses: 'is debited' },
   entry: { button: 'Reverse', verb: 'Reverse', confirm: amount => `Reverse ${amount}`, loses: 'is debited' },
@@ -27,6 +28,10 @@ export function wordingOf(history, shown) {
   const ofFirst = wordingOfFirst(history.steps[0]);
   if (!isUndoing(history, shown)) {
     return ofFirst;
+  }
+
+  if (orderCorrectedBy(shown.id)) {
+    return OF.correction;
   }
 
   return ofFirst === OF.payment && isRefund(shown.id) ? OF.refund : OF.reversal;

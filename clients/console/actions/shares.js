@@ -10,13 +10,17 @@ import { paidBy, payersOf, totalText } from '../payment.js';
  * @param {Move[]} original
  * @param {Move[]} left The same transfers with their remaining amounts.
  * @param {string} title The words before the payer's name.
- * @param {(move: Move) => string} describe
+ * @param {(transfer: number) => {name: string, text: string}} describe The field of a transfer. Its name must not depend on the others.
  */
 export function shares(original, left, title, describe) {
   const payers = mainPayers(original);
   const [{ asset }, most] = [payers[0] ?? left[0], paidBy(payers, left)];
   const whole = amountField(`${title} ${payers.length === 1 ? payers[0].account : 'the payers'}`, 'whole', most, asset);
-  const each = left.map((one, i) => amountField(describe(one), `amount${i}`, BigInt(one.amount), one.asset));
+
+  // A single field is the whole, so that a typed amount stays when others take the rest of the other transfers.
+  const isSingle = left.filter(one => one.amount !== '0').length === 1 && most > 0n;
+  const names = left.map((one, i) => isSingle && one.amount !== '0' ? 'whole' : describe(i).name);
+  const each = left.map((one, i) => amountField(describe(i).text, names[i], BigInt(one.amount), one.asset));
   const shown = each.filter((_, i) => left[i].amount !== '0').map(one => one.label);
 
   whole.input.addEventListener('input', () => {
@@ -39,7 +43,7 @@ export function shares(original, left, title, describe) {
         throw new InputError(`Only ${moneyText(most, asset)} is left.`);
       }
 
-      return partsOf(left, values);
+      return partsOf(left, names.map(name => values.get(name) ?? '0'));
     },
   };
 }
@@ -58,7 +62,7 @@ export function totalField(moves, inputs, place) {
 
   const [{ asset }, before] = [payers[0], paidBy(payers, moves)];
   const label = field(`Total from ${payers.length === 1 ? payers[0].account : 'the payers'} (scales all transfers)`,
-    { value: typed(before, asset), inputmode: 'decimal', autofocus: true });
+    { name: 'scaledTotal', value: typed(before, asset), inputmode: 'decimal', autofocus: true });
   const input = /** @type {HTMLInputElement} */ (label.lastChild);
   input.addEventListener('input', () => {
     const wanted = parseMoney(input.value, asset);
@@ -102,10 +106,10 @@ function amountField(text, name, most, asset) {
 
 /**
  * @param {Move[]} left
- * @param {URLSearchParams} values
+ * @param {string[]} texts The typed amount of each.
  */
-function partsOf(left, values) {
-  const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(values.get(`amount${i}`) ?? '0', one.asset)) }));
+function partsOf(left, texts) {
+  const parts = left.map((one, i) => ({ ...one, amount: String(readMoney(texts[i], one.asset)) }));
   const exceeded = left.find((one, i) => BigInt(parts[i].amount) > BigInt(one.amount));
   if (exceeded || parts.every(one => one.amount === '0')) {
     throw new InputError(exceeded ? `Only ${totalText([exceeded])} is left of that transfer.` : 'Enter an amount above zero.');

@@ -1,5 +1,5 @@
 // @ts-check
-// The grants of all accounts that have an amount left. The one that expires next is first.
+// The unspent grants of all accounts. The one that expires next is first.
 
 import { grantActions } from '../actions/grant.js';
 import { ask, path, withQuery } from '../api.js';

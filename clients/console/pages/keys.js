@@ -41,7 +41,7 @@ export function keys(caller, page) {
       ['Created', 'date', key => date(key.createdAt)],
       ['Created by', '', makerOf],
       ['Expires', '', key => expiryOf(key.expiresAt)],
-      ['Action', 'number controls', key => action(page, 'Revoke', () => revoke(key, isOwn(key)), 'button.small')],
+      ['Action', 'number controls', key => action(page, 'Revoke', async () => revoke(await readKey(key.name), isOwn(key)), 'button.small')],
     ], after => read({ search, ledger, after, limit: 100 }),
     { signal: page.signal, empty: search || ledger ? 'No key matches.' : 'There are no keys.' }),
   ];
@@ -52,6 +52,12 @@ async function read(query) {
   /** @type {{keys: Api.Key[], next?: string | null}} */
   const { keys: items, next = null } = await ask(withQuery('/keys', query));
   return { items, next };
+}
+
+/** @param {string} name */
+async function readKey(name) {
+  const key = (await read({ search: name })).items.find(one => one.name === name);
+  return key ?? Promise.reject(Object.assign(new Error(`The key ‘${name}’ is revoked already.`), { title: 'No such key' }));
 }
 
 /** @param {number | null} [rate] */

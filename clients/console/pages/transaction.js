@@ -5,7 +5,7 @@ import { hex } from '../../verify/proof.js';
 import { Kind, verifyReceipt } from '../../verify/verify.js';
 import { correct } from '../actions/correct.js';
 import { mark } from '../actions/mark.js';
-import { settle } from '../actions/price.js';
+import { isSettleable, settle } from '../actions/price.js';
 import { reverse } from '../actions/refund.js';
 import { readRefundables } from '../actions/refundable.js';
 import { replace } from '../actions/replace.js';
@@ -16,14 +16,17 @@ import { ask, askText, path, withQuery } from '../api.js';
 import { compareRequest, compareTransaction } from '../claims.js';
 import { action } from '../dialog.js';
 import { fact, failure, h, isAbort, later, put, saving } from '../dom.js';
-import { correctionOf, figuresOf, hasRest, headlineOf, lineageOf, movesMoney, priceOf, restOf, scopeOf } from '../figures.js';
+import { figuresOf, hasRest, headlineOf, movesMoney, priceOf, restOf, scopeOf } from '../figures.js';
 import { amount, count, counted, dateAndTime, keyName, time } from '../format.js';
 import { grantChanges } from '../grants.js';
-import { readHistory, readTransaction } from '../history.js';
-import { canNameSettlement, kindTag, named, orderCorrectedBy, reversalOf, settledBy, toAccount, toTransaction } from '../links.js';
+import { freezesHolding } from '../held.js';
+import { readHistory, readTransaction, replacementsOf } from '../history.js';
+import {
+  canNameSettlement, kindTag, named, orderCorrectedBy, replacementId, reversalOf, settledBy, toAccount, toTransaction,
+} from '../links.js';
 import { namesOf } from '../lookup.js';
 import { titleOf } from '../orders.js';
-import { refundedText, sidesOf, totalText } from '../payment.js';
+import { isOverdue, movesOf, refundedText, sidesOf, totalText } from '../payment.js';
 import { table } from '../table.js';
 import { timeline } from '../timeline.js';
 import { Alarm, proofPath, prove } from '../trust.js';
@@ -53,8 +56,9 @@ export function transaction(page) {
     const { amount: sum, status } = headlineOf(history, shown);
     put(heading, title ? named(h('bdi', title), id) : id);
     put(head, h('div.titled', h('p.big', sum, kindTag(shown), h('span.tag', status)), buttons), problem,
+      isOverdue(shown) && later(heldNote(ledger, shown), ''),
       history && [toNewest(ledger, shown, history), figures(history), later(timeline(page, shown, history))]);
-    put(said, await details(page, shown, history));
+    put(said, await details(page, shown));
     return history;
   }
 
@@ -92,7 +96,7 @@ export function transaction(page) {
 /** @param {Page} page */
 const readShown = ({ ledger, id, signal }) => readTransaction(ledger.name, id, signal);
 
-/** @type {(ledger: string, shown: Api.Transaction, history: OrderHistory) => Child} Leads on from a replaced or corrected transaction. */
+/** @type {(ledger: string, shown: Api.Transaction, history: OrderHistory) => Child} Leads on from a replaced transaction. */
 function toNewest(ledger, shown, history) {
   /** @type {(text: string, newest: Api.Transaction, link: string) => Child} */
   const note = (text, { id }, link) => h('p', text, h('a', { href: path(ledger, 'transactions', id) }, link), '.');
@@ -100,9 +104,17 @@ function toNewest(ledger, shown, history) {
     return note('This step of the order was replaced. ', history.steps[history.steps.length - 1], 'Go to the newest step');
   }
 
-  const newest = correctionOf(history, shown)
-    && history.corrections.findLast(one => lineageOf(history, one).some(({ id }) => id === shown.id));
-  return newest && note('This transaction was corrected. ', newest, 'Go to the newest correction');
+  const reversals = history.reversals.map(one => one.id);
+  return reversals.some(replacementId) && later(replacementsOf(ledger, reversals).then(all => all.map(one =>
+    note(`A correction has replaced a payment with one of ${totalText(movesOf(one))}, which the sums below omit. `, one, 'Go to it'))), '');
+}
+
+/** @type {(ledger: string, payment: Api.Transaction) => Promise<Child>} */
+async function heldNote(ledger, payment) {
+  const frozen = await freezesHolding(ledger, payment);
+  return frozen.length > 0 && h('div.note.warning', h('strong', 'A freeze holds this payment back'),
+    h('p', 'It posts when you unfreeze ', frozen.map((id, i) => [i > 0 && ' and ', toAccount(ledger, id)]),
+      '. Until then you can capture or void it, but not change it.'));
 }
 
 /** @param {OrderHistory} history A payment of a single transaction needs no sums. */
@@ -196,16 +208,15 @@ async function assetsOf({ ledger: { name: ledger }, signal }, { agreement, trans
 /**
  * @param {Page} page
  * @param {Api.Transaction} shown
- * @param {OrderHistory | null} history
  */
-async function details(page, shown, history) {
+async function details(page, shown) {
   const [{ ledger: { name: ledger }, id, signal }, { transfers, assets, resolution, metadata }] = [page, shown];
   const nameOf = await namesOf(page.ledger, sidesOf(transfers));
   const account = (/** @type {string} */ side) => named(toAccount(ledger, side), nameOf(side));
   const posted = resolution?.transfers.some(one => one.amount !== '0') ? resolution.transfers : [];
   const to = (/** @type {string} */ other) => toTransaction(ledger, other);
   const settled = settledBy(id);
-  const corrected = orderCorrectedBy(id) ?? history?.corrections.find(one => one.id === id)?.metadata?.corrects;
+  const corrected = orderCorrectedBy(id);
   const author = h('div', { hidden: true });
   ask(path(ledger, 'transactions', id, 'author'), signal).then((/** @type {Api.Author} */ by) =>
     by.author !== null && author.replaceWith(fact('Submitted by', toAuthor(page, by.author, by.name))), () => {});
@@ -261,18 +272,18 @@ async function actions(page, shown, history) {
   const { name: ledger } = page.ledger;
   const scope = history && scopeOf(history, shown);
   const wording = history && scope && (await readRefundables(page, scope)).length > 0 && wordingOf(history, shown);
-  const price = history && priceOf(history, shown);
+  const mayCorrect = history && !shown.reverses && priceOf(history) !== null;
 
-  // After its timeout, a reservation is charged once.
-  const isUncharged = shown.status === 'expired' && history?.steps.at(-1)?.id === shown.id;
-  const maySettle = (shown.status === 'pending' || isUncharged) && !shown.reverses && canNameSettlement(shown.id);
+  // The ledger replaces neither a pending refund nor a payment that is past its date.
+  const isReplaceable = !shown.reverses && !isOverdue(shown);
+  const maySettle = isReplaceable && isSettleable(history?.steps ?? [], shown) && canNameSettlement(shown.id);
   return h('div.actions',
     shown.status === 'pending'
       && [action(page, captureVerb(shown), id => capture(ledger, shown, id)), action(page, 'Void', () => release(ledger, shown))],
-    shown.status === 'pending' && !shown.reverses && action(page, 'Change', id => replace(ledger, shown, id)),
+    shown.status === 'pending' && isReplaceable && action(page, 'Change', id => replace(ledger, shown, id)),
     maySettle && action(page, 'Settle', id => settle(page, shown, id)),
     wording && action(page, wording.button, id => reverse(page, wording, id)),
-    price && action(page, 'Correct', () => correct(ledger, shown, price)),
+    mayCorrect && action(page, 'Correct', () => correct(ledger, shown)),
     action(page, 'Update metadata', () => mark(ledger, shown)),
     hasRest(shown) && shown.metadata?.import && action(page, 'Undo this import', () => undoImport(ledger, shown)));
 }

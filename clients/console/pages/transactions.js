@@ -5,16 +5,18 @@ import { ask, path, withQuery } from '../api.js';
 import { assetsOf } from '../assets.js';
 import { downloading } from '../csv.js';
 import { choice, field, folded, form, h, InputError, put, titled } from '../dom.js';
+import { fold } from '../fold.js';
 import { dateAndTime, money, readMoney } from '../format.js';
 import { endOf, named, reversalOf, toAccount, toTransaction } from '../links.js';
-import { namesOf } from '../lookup.js';
-import { drawOrder, foldSteps, titleOf } from '../orders.js';
+import { accountsOf, namesOf } from '../lookup.js';
+import { drawOrder, foldOrders, titleOf } from '../orders.js';
 import { sidesOf, textOf } from '../payment.js';
 import { list } from '../table.js';
 
 /** @typedef {{name: HTMLElement, total: HTMLElement}} Cells */
 
 const MOST_TRANSFERS = 3;
+const MOST_SPELLINGS = 1000;
 const STATES = [['', 'any'], ...['posted', 'pending', 'voided', 'expired'].map(word => [word, word])];
 const IN_FORM = [
   'search', 'account', 'reference', 'author', 'effectiveFrom', 'effectiveBefore', 'status', 'asset', 'sum', 'postedAmounts',
@@ -34,7 +36,7 @@ export function transactions(page) {
     /** @type {(one: Api.Transaction, side: 'debit' | 'credit') => Child} */
     const each = ({ transfers }, side) =>
       transfers.slice(0, MOST_TRANSFERS).map(({ [side]: id }) => h('div', named(toAccount(ledger, id), nameOf(id))));
-    const items = foldSteps(answer.transactions, byStep)
+    const items = (await foldOrders(ledger, answer.transactions, byStep))
       .map(one => ({ ...one, cells: { name: h('div'), total: h('div') }, debits: each(one, 'debit'), credits: each(one, 'credit') }));
     items.forEach(one => cells.set(one.id, one.cells));
     const orders = new Set(answer.transactions.flatMap(one => byStep.get(one.id) ?? []));
@@ -75,7 +77,9 @@ function filter({ ledger: { name: ledger }, query, open }) {
   async function show(values) {
     const { amount, sum: typedSum, ...rest } = Object.fromEntries(values);
     const exact = amount || typedSum ? exactly(amount, typedSum, rest.asset ? [rest.asset] : await assetsOf(ledger)) : {};
-    return open(withQuery(path(ledger, 'transactions'), { ...rest, ...exact }));
+    const [account, reference] =
+      await Promise.all([rest.account && spelledAccount(ledger, rest.account), rest.reference && spelledReference(ledger, rest.reference)]);
+    return open(withQuery(path(ledger, 'transactions'), { ...rest, ...exact, account, reference }));
   }
 
   /** @type {(label: string, name: string, more?: object) => Child} */
@@ -91,6 +95,34 @@ function filter({ ledger: { name: ledger }, query, open }) {
     ...[...query.keys()].map(name => name !== 'postedAmounts' && (name !== 'maxAmount' || !isExact))),
     others.length > 0 && h('p.quiet', 'More filters from the URL: ', h('code', others.map(pair => pair.join('=')).join(', '))),
   ];
+}
+
+/** @type {(typed: string, found: string[]) => string} The filters of the API compare exactly, and people type in any letter case. */
+const spelled = (typed, found) => found.includes(typed) ? typed : found.find(one => fold(one) === fold(typed)) ?? typed;
+
+/** @type {(ledger: string, typed: string) => Promise<string>} */
+async function spelledAccount(ledger, typed) {
+  if ((await accountsOf(ledger, [typed]).catch(() => null))?.size !== 0) {
+    return typed;
+  }
+
+  /** @type {Api.AccountList} */
+  const { accounts } = await ask(withQuery(path(ledger, 'accounts'), { prefix: '', search: typed, limit: MOST_SPELLINGS }));
+  return spelled(typed, accounts.map(one => one.id));
+}
+
+/** @type {(ledger: string, typed: string) => Promise<string>} The text search reads only the newest transactions, so it comes last. */
+async function spelledReference(ledger, typed) {
+  const exact = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])].map(reference => ({ reference, limit: 1 }));
+  for (const query of [...exact, { search: typed, limit: MOST_SPELLINGS }]) {
+    /** @type {Api.TransactionList} */
+    const { transactions: found } = await ask(withQuery(path(ledger, 'transactions'), query));
+    if (found.length > 0) {
+      return spelled(typed, found.map(one => one.reference));
+    }
+  }
+
+  return typed;
 }
 
 /**

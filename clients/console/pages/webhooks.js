@@ -70,15 +70,23 @@ function webhook(page, shown) {
   const isResumed = page.done?.writes[0].address === replay.address;
   return h('section.card', { 'aria-label': id },
     h('div.heading', h('h2', id), h('div.actions',
-      status !== 'active' && action(page, 'Resume', () => request(`Resume ${id}`, replay,
-        'Delivery resumes where it stopped. The webhook is failing for as long as its receiver accepts no event.', status, 'trying again')),
-      action(page, 'Delete', () => request(`Delete ${id}`, { method: 'DELETE', address, doneIf: 404 },
-        'The webhook receives no more events, not even queued ones.', status, 'deleted')))),
+      status !== 'active' && action(page, 'Resume', async () => request(`Resume ${id}`, replay,
+        'Delivery resumes where it stopped. The webhook is failing for as long as its receiver accepts no event.',
+        await presentState(page.ledger.name, id), 'trying again')),
+      action(page, 'Delete', async () => request(`Delete ${id}`, { method: 'DELETE', address, doneIf: 404 },
+        'The webhook receives no more events, not even queued ones.', await presentState(page.ledger.name, id), 'deleted')))),
     h('dl.facts',
       fact('Status', status !== 'active' ? h('span.bad', status)
         : isResumed ? 'resumed, with no new failure so far' : h('span.good', status)),
       settings(shown), failingSince && fact('Failing since', time(failingSince)), problem && fact('Reason', problem)),
     failed > 0 && later(poll(`${address}/failed`, page.signal).then(answer => failures(page, `${address}/failed`, answer.events))));
+}
+
+/** @type {(ledger: string, id: string) => Promise<string>} With the URL, since a colleague may have replaced the webhook. */
+async function presentState(ledger, id) {
+  const found = (await read(ledger)).find(one => one.id === id);
+  return found ? `${found.status}, for ${found.url}`
+    : Promise.reject(Object.assign(new Error(`The webhook ‘${id}’ is deleted already.`), { title: 'No such webhook' }));
 }
 
 /** @param {Pick<Api.Webhook, 'url' | 'prefix' | 'receipts' | 'balances'> & {kinds: string[]}} webhook */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { has, longPromise, promise } from './harness.js';
-import { plain } from './users.js';
+import { onNextWrite, plain } from './users.js';
 import { keys, locked, newLedger, open, provider, read, settled } from './world.js';
 
 const tabs = page => page.getByRole('navigation').getByRole('link').allInnerTexts();
@@ -229,14 +229,13 @@ promise('an application’s user is offered no bank files, and an ended login lo
   await user.fill('Reason', 'Damaged');
   await user.fill('up to', '5');
   await user.press('Review');
-  await page.route('**/batches', route => {
+  await onNextWrite(page, '**/batches', route => {
     refusal = { status: 401 };
     return route.fallback();
   });
   await user.button('Refund 5.00 EUR').click();
   await page.getByRole('heading', { name: 'Staff login' }).waitFor();
 
-  await page.unroute('**/batches');
   refusal = null;
   await page.reload();
   await page.getByRole('button', { name: 'Check again' }).click();

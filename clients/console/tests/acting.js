@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { alarms, has, longPromise, promise } from './harness.js';
 import { failingWebhook, move, newShop, NOVEMBER } from './shop.js';
 import { scratch, synod } from './synod.js';
-import { byKeyboard, plain, unlucky } from './users.js';
+import { byKeyboard, onNextWrite, plain, unlucky } from './users.js';
 import { keys, locked, open, read, readProof } from './world.js';
 
 for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', unlucky, 3]]) {
@@ -47,7 +47,6 @@ for (const [name, userOf, shards] of [['keyboard', byKeyboard, 1], ['unlucky', u
     await user.tick('Keep the rest pending');
     await user.press('Review');
     has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed them');
-    await user.follow('preorder');
     await user.press('Void');
     has(await user.confirm('Release 35.00 EUR'), 'as you confirmed them');
     assert.equal((await shop.send('GET', '/accounts/customers:17')).available, '5981');
@@ -137,7 +136,7 @@ promise('bad input and refusals stay in the dialog, and a stale page changes not
   await user.button('Refund 1.00 EUR').dispatchEvent('click', { detail: 2 });
   await shop.send('PATCH', '/accounts/customers:17', { status: 'frozen' });
   has(await user.confirm('Refund 1.00 EUR'), 'Nothing was changed', 'frozen');
-  await user.press('Close');
+  await user.press('Cancel');
   await user.follow('customers:17');
   await user.press('Unfreeze');
   await shop.send('PATCH', '/accounts/customers:17', { overdraft: '1' });
@@ -173,9 +172,8 @@ longPromise('a correction across shards that is refused changes nothing, and can
   has(await user.confirm('Correct to 980.00 EUR'), 'Nothing was changed');
   assert.equal(await shop.balance('costs:rent'), '98000');
   await shop.send('PATCH', '/accounts/costs:fees', { status: 'open' });
-  await user.press('Back');
   await user.press('Review');
-  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them', '980.00 EURcorrected', 'Corrected by 980.00 EUR');
+  has(await user.confirm('Correct to 980.00 EUR'), 'as you confirmed them', '980.00 EURcorrected', 'Corrected up by 980.00 EUR');
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['0', '98000']);
 });
 
@@ -204,7 +202,7 @@ longPromise('a reservation that ends after a capture is verified, and its receip
   has(await readProof(page, `${shop.at}/transactions/first`), 'first is a capture of the pending transaction preorder');
   await read(page, `${shop.at}/transactions/preorder`);
   await user.press('Void');
-  await page.route('**/batches', route => route.fulfill({ status: 503, json: { type: 'about:blank' } }), { times: 1 });
+  await onNextWrite(page, '**/batches', route => route.fulfill({ status: 503, json: { type: 'about:blank' } }));
   has(await user.press('Release 10.00 EUR'), 'The outcome is not known');
   has(await user.confirm('Check again'), 'as you confirmed them');
   has(await readProof(page, `${shop.at}/transactions/preorder`), 'Earlier captures stay posted');

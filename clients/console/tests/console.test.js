@@ -9,7 +9,10 @@ import { close, TIMEOUT } from './world.js';
 const lanes = [];
 for (const files of [
   ['verifying', 'using', 'money', 'month', 'bank-files', 'importing', 'books', 'payments', 'credits', 'tabs', 'walk'],
-  ['access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'figures', 'reviews', 'keys', 'dialogs'],
+  [
+    'access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'figures', 'corrections', 'reviews', 'keys',
+    'dialogs',
+  ],
 ]) {
   for (const file of files) {
     await import(`./${file}.js`);

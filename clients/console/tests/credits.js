@@ -201,3 +201,42 @@ promise('a review of several refunds counts each lapse once, whoever gave the gr
       `${seller} ${change} EUR`);
   }
 });
+
+promise('a grant that reservations need wholly is listed, and can be taken back or ended', async ({ visit }) => {
+  const [pay, page] = [await newLedger('all-reserved'), await visit(open)];
+  const user = plain(page);
+  await pay('top-up', '5000');
+  await pay('plan', '', grant(20_00, '2099'));
+  await pay('job', '', { transfers: [move('ada', 'cash', 25_00)], pending: {} });
+  await read(page, '/ledgers/all-reserved/transactions/plan');
+  has(await user.press('Take back'), 'up to 20.00 EUR');
+  await user.fill('up to', '5');
+  await user.fill('Reason', 'Too much');
+  await user.press('Review');
+  has(await user.confirm('Take back 5.00 EUR'), 'as you confirmed them');
+
+  has(await user.follow('Grants'), 'ada plan 1 Jan 2099 15.00 EUR 0.00 EUR');
+  await user.press('End');
+  has(await user.confirm('End 15.00 EUR'), 'Done', 'No account has credit that expires.');
+});
+
+promise('credit of 0 is refused in money, and taking credit back says that it counts against a limit', async ({ visit }) => {
+  const [pay, page] = [await newLedger('counted'), await visit(open)];
+  const user = plain(page);
+  await pay('plan', '', grant(20_00, '2099'));
+  await open.send('PATCH', '/ledgers/counted/accounts/ada', { debitLimits: [{ per: 'month', amount: '10000' }] });
+  await read(page, '/ledgers/counted/accounts/ada');
+  await user.press('Give credit');
+  for (const [label, text] of [['Amount', '0'], ['Reason', 'None'], ['Paid by', 'cash']]) {
+    await user.fill(label, text);
+  }
+
+  has(await user.press('Review'), 'Enter an amount above zero');
+  await read(page, '/ledgers/counted/transactions/plan');
+  await user.press('Take back');
+  await user.fill('Reason', 'Abuse');
+  has(await user.press('Review'), 'This counts against the debit limits of ada');
+  await user.press('Back');
+  await user.tick('Do not count');
+  assert.doesNotMatch(await user.press('Review'), /This counts/);
+});

@@ -14,10 +14,7 @@ const [DAY, MIDNIGHT] = ['2025-12-05', '2025-12-04T23:00:00.000000Z'];
 const [EXPIRY, EXPIRES_AT] = ['2099-03-01', '2099-02-28T23:00:00.000000Z'];
 
 const submit = (id, more, ...transfers) => shop => shop.send('POST', '/transactions', { id, transfers, ...more });
-
-// The shop's open reservation would need the whole grant, and leave nothing of it to list.
-const giveGrant = shop => shop.send('POST', '/transactions/preorder/void')
-  .then(() => submit('gift', {}, { ...move('costs:fees', ADA, 5_00), expiresAt: '2098-01-01' })(shop));
+const giveGrant = submit('gift', {}, { ...move('costs:fees', ADA, 5_00), expiresAt: '2098-01-01' });
 const schedule = submit('payout', { pending: { postAt: '2099-01-01' } }, move(ADA, 'bank', 3_00));
 const freeze = id => shop => shop.send('PATCH', `/accounts/${id}`, { status: 'frozen' });
 const limit = shop => shop.send('PATCH', `/accounts/${ADA}`, { debitLimits: [{ per: 'month', amount: '1000' }] });
@@ -57,9 +54,16 @@ const DIALOGS = [
   },
   {
     press: 'New account', at: 'accounts',
-    fields: { 'Id,': 'vault', Name: 'The vault', Currency: 'JPY/0', 'Normal side': 'debit', Overdraft: '120' },
-    shows: ['The vault', 'JPY/0', 'debit', '120 JPY'],
-    read: get('/accounts/vault'), has: { asset: 'JPY/0', normalSide: 'debit', overdraft: '120', metadata: { name: 'The vault' } },
+    fields: {
+      'Id,': 'vault', Name: 'The vault', Currency: 'JPY/0', 'Normal side': 'debit', Overdraft: '120', Daily: '40', Weekly: '90',
+      Monthly: '300', 'Warn at': ['50', '60', '70'], 'Week begins': 'Sunday', 'Month begins': '31',
+    },
+    shows: ['The vault', 'JPY/0', 'debit', '120 JPY', 'Weekly limit 90 JPY, from Sunday, warns at 60%', 'cap what comes in'],
+    read: get('/accounts/vault'),
+    has: {
+      asset: 'JPY/0', normalSide: 'debit', overdraft: '120', metadata: { name: 'The vault' },
+      debitLimits: [{ amount: '40', warnAtPercent: 50 }, { amount: '90', startDay: 7 }, { amount: '300', startDay: 31 }],
+    },
   },
   {
     press: 'Edit name', at: `accounts/${ADA}`, fields: { Name: 'Ada King' }, shows: ['Ada King'],
@@ -249,6 +253,7 @@ async function check({ press, at, given = [], fields = {}, shows = [], ...result
 }
 
 async function change(page, fields, front) {
+  await page.locator('dialog details').evaluateAll(all => all.forEach(one => one.open = true));
   for (const [label, given] of Object.entries(fields)) {
     const [values, controls] = [[typeof given === 'function' ? given(front) : given].flat(), page.locator('dialog').getByLabel(label)];
     assert.equal(await controls.count(), values.length, label);

@@ -2,27 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
-import { move } from './shop.js';
+import { move, newMarket } from './shop.js';
 import { plain } from './users.js';
-import { newLedger, open, read, search, stepsOf } from './world.js';
+import { open, read, search, stepsOf } from './world.js';
 
 const actionsOf = page => page.locator('[aria-haspopup=dialog]').allInnerTexts();
 const headingOf = async page => (await page.locator('.big').innerText()).replaceAll(/\s+/g, ' ');
-
-/** A ledger in which `ada` has 200.00 EUR, and `seller` and `fees` have nothing. */
-async function newMarket(name, options) {
-  const [pay, at] = [await newLedger(name, options), `/ledgers/${name}`];
-  const send = (method, address, body) => open.send(method, at + address, body);
-  await send('POST', '/accounts', ['seller', 'fees'].map(id => ({ id, asset: 'EUR/2' })));
-  await pay('top-up', '20000');
-  return {
-    at,
-    send,
-    pay,
-    submit: (id, more, ...transfers) => send('POST', '/transactions', { id, transfers, ...more }),
-    balances: (...ids) => Promise.all(ids.map(async id => Number((await send('GET', `/accounts/${id}`)).balance))),
-  };
-}
 
 promise('a changed order has one Refund for all its captures, also without a reference and after a void', async ({ visit }) => {
   const page = await visit(open);
@@ -108,7 +93,7 @@ promise('a correction keeps the order’s title and history, however often it is
   }
 
   const steps = async () => (await stepsOf(page)).map(step => step.replace(/ EUR.*/, ''));
-  const all = ['Reserved 30.00', 'Captured 30.00', 'Reversed 10.00', 'Reversed 10.00'];
+  const all = ['Reserved 30.00', 'Captured 30.00', 'Corrected down by 10.00', 'Corrected down by 10.00'];
   assert.deepEqual([await steps(), await headingOf(page)], [all, '10.00 EURcorrected']);
 });
 
@@ -131,7 +116,7 @@ promise('a correction is of all captures, and needs no metadata to stay linked',
     await send('DELETE', `/transactions/${id}/metadata`);
   }
 
-  has(await read(page, `${at}/transactions/order`), 'Charged 85.00 EUR', 'Corrected by 10.00 EUR');
+  has(await read(page, `${at}/transactions/order`), 'Charged 85.00 EUR', 'Corrected up by 10.00 EUR');
   has(await user.follow('synod:correction:2:order'), 'Correction of order');
 });
 
@@ -185,7 +170,9 @@ promise('Take back offers the unspent part of a grant, and nothing of an ended o
   await user.press('Review');
   has(await user.confirm('Take back 3.50 EUR'), 'as you confirmed them');
   assert.deepEqual(await balances('seller'), [0]);
-  has(await user.press('Take back'), 'To charge the spent part too');
+  has(await user.press('Take back'), 'All of this credit is spent');
+  await user.fill('Reason', 'Abuse');
+  has(await user.press('Review'), 'Check your input All of this credit is spent');
 
   await give('second');
   for (const id of ['welcome', 'second']) {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { has, promise } from './harness.js';
 import { move, newShop, NOVEMBER } from './shop.js';
-import { plain } from './users.js';
+import { onNextWrite, plain } from './users.js';
 import { keys, locked, provider, read } from './world.js';
 
 const newKey = async (name, ...may) => (await locked.send('PUT', `/keys/${name}`, { may }, keys.admin)).secret;
@@ -31,7 +31,7 @@ promise('a request without an answer is offered only to its own caller, and a we
   const user = plain(page);
   await read(page, `${shop.at}/transactions/preorder`);
   await user.press('Void');
-  await page.route('**/batches', route => route.abort(), { times: 1 });
+  await onNextWrite(page, '**/batches', route => route.abort());
   has(await user.confirm('Release 60.00 EUR'), 'The outcome is not known');
   await page.keyboard.press('Escape');
   await user.press('Sign out');

@@ -109,7 +109,7 @@ promise('no change of an account overwrites the limits that someone else has set
     assert.deepEqual(await limits(), [`day ${5000 + i} ${i}`]);
 
     // A payment is no change of the account.
-    await page.keyboard.press('Escape');
+    await user.press('Cancel');
     await review();
     await spend(`cent-${i}`, 1);
     has(await user.confirm(label), 'Done:');
@@ -254,4 +254,24 @@ promise('a new account shows the limits that the chart gives it', async ({ visit
   has(await user.sees(), 'Weekly limit 20.00 EUR, from Monday, warns at 75%');
   has(await user.press('Review'), 'Weekly limit 20.00 EUR, from Monday, warns at 75%');
   has(await user.confirm('Open agents:7'), 'Debit limits', 'Weekly limit from Monday, warns at 75%');
+});
+
+promise('an account is opened with its own limits, and a decline in the future is refused plainly', async ({ visit }) => {
+  const [, page] = [await newLedger('opened-limited'), await visit(open)];
+  const user = plain(page);
+  await read(page, '/ledgers/opened-limited/accounts');
+  await user.press('New account');
+  await user.fill('Id,', 'agent');
+  await user.unfold('Debit limits');
+  await user.fill('Daily limit', '20');
+  has(await user.press('Review'), 'Daily limit 20.00 EUR');
+  await user.confirm('Open agent');
+  assert.equal((await open.send('GET', '/ledgers/opened-limited/accounts/agent')).debitLimits[0].amount, '2000');
+
+  await user.unfold('Explain a decline');
+  await user.fill('Declined amount', '1');
+  await user.fill('Time in', '2099-01-01T08:30');
+  const refusal = await user.press('Explain');
+  has(refusal, 'That time is in the future');
+  assert.doesNotMatch(refusal, /shard|\dT\d/);
 });

@@ -30,12 +30,44 @@ promise('a change that a capture has overtaken books nothing, and shows the pres
     const { user, capture, cost } = await prolonging(page, `overtaken-${shards}`, shards);
     await capture('parcel', '1500');
     has(await user.confirm('Reserve 20.00 EUR'),
-      'Only 5.00 EUR of 20.00 EUR is still reserved. Nothing was changed', '15.00 EUR is captured', 'instead of 5.00 EUR');
+      'Your review was out of date', '15.00 EUR is captured', 'instead of 5.00 EUR');
     assert.deepEqual([await cost(), await page.getByLabel('Days until').inputValue()], [2000, '2']);
 
     await user.press('Review');
     has(await user.confirm('Reserve 5.00 EUR'), 'as you confirmed them', 'Captured 15.00 EUR', 'Rest prolonged 5.00 EUR');
     assert.equal(await cost(), 2000);
+  }
+});
+
+promise('Change refuses unchanged values, and a partial capture leads back to its order', async ({ visit }) => {
+  const [shop, page] = [await newShop('unchanged'), await visit(open)];
+  const user = plain(page);
+  await read(page, `${shop.at}/transactions/preorder`);
+  await user.press('Change');
+  has(await user.press('Review'), 'Nothing has changed');
+  await user.press('Cancel');
+
+  await user.press('Capture');
+  await user.fill('up to', '25');
+  await user.tick('Keep the rest pending');
+  await user.press('Review');
+  has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed them', 'Still reserved 35.00 EUR');
+  assert.deepEqual([await page.locator('h1').innerText(), await user.button('Void').count()], ['preorder', 1]);
+});
+
+promise('the filters of the list find a reference and an account in any letter case', async ({ visit }) => {
+  const [pay, page] = [await newLedger('any-case'), await visit(open)];
+  const user = plain(page);
+  await open.send('POST', '/ledgers/any-case/accounts', { id: 'c:b', asset: 'EUR/2' });
+  await pay('upper', '100', { reference: 'ORD-B' });
+  await pay('mixed', '', { reference: 'Ord-Mixed', transfers: [move('cash', 'c:b', 100)] });
+  for (const [label, typed, found] of [
+    ['Reference', 'ord-b', ['upper']], ['Reference', 'ord-mixed', ['mixed']], ['Reference', 'ord', []], ['Account', 'C:B', ['mixed']],
+  ]) {
+    await read(page, '/ledgers/any-case/transactions');
+    await page.getByRole('textbox', { name: label }).fill(typed);
+    await user.press('Show');
+    assert.deepEqual(await page.locator('tbody th a').allInnerTexts(), found);
   }
 });
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { startFront } from './doubles.js';
 import { CHART, failingWebhook, move, newShop, NOVEMBER } from './shop.js';
-import { plain } from './users.js';
+import { isWrite, plain } from './users.js';
 import { drop, keys, locked, newPage, open, read, readProof, search, settled } from './world.js';
 
 const AXE = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
@@ -132,7 +132,7 @@ async function* support(page, user, at, front) {
   yield 'refund';
   await user.press('Review');
   yield 'review';
-  front.loses = request => !request.startsWith('GET ');
+  front.loses = isWrite;
   await user.confirm('Refund 4.90 EUR');
   yield 'lost-answer';
   front.loses = () => false;
@@ -184,10 +184,8 @@ async function* administration(page, user, at, front) {
 
 async function* credits(page, user, at) {
   const grant = (id, amount, expiresAt) => ({ id, transfers: [{ ...move('costs:fees', 'customers:17', amount), expiresAt }] });
-
-  // The first grant exceeds the shop's open reservation, so that some of it is left to list.
   await locked.send('POST', `${at}/transactions`, [
-    grant('welcome', 100_00, new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)), grant('loyalty', 25_00, '2099'),
+    grant('welcome', 10_00, new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10)), grant('loyalty', 25_00, '2099'),
     { id: 'atlas', transfers: [move('customers:17', 'sales:books', 4_00)] },
   ], keys.admin);
   await read(page, `${at}/transactions/atlas`);

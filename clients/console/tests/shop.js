@@ -1,6 +1,6 @@
 // November 2025 of an invented shop, and its bank's file.
 
-import { keys, locked, open } from './world.js';
+import { keys, locked, newLedger, open } from './world.js';
 
 export const CHART = 'income=sales:&expenses=costs:&assets=bank&liabilities=customers:&equity=capital';
 
@@ -40,6 +40,39 @@ export async function newShop(name, options = {}, server = open) {
 
   await send('POST', '/transactions', { id: 'preorder', pending: {}, transfers: [move('customers:17', 'sales:books', 60_00)] });
   return { at, send, balance: async id => (await send('GET', `/accounts/${id}`)).balance };
+}
+
+/** A ledger in which `ada` has 200.00 EUR, and `seller` and `fees` have nothing. */
+export async function newMarket(name, options) {
+  const [pay, at] = [await newLedger(name, options), `/ledgers/${name}`];
+  const send = (method, address, body) => open.send(method, at + address, body);
+  await send('POST', '/accounts', ['seller', 'fees'].map(id => ({ id, asset: 'EUR/2' })));
+  await pay('top-up', '20000');
+  return {
+    at,
+    send,
+    pay,
+    submit: (id, more, ...transfers) => send('POST', '/transactions', { id, transfers, ...more }),
+    balances: (...ids) => Promise.all(ids.map(async id => Number((await send('GET', `/accounts/${id}`)).balance))),
+  };
+}
+
+/** Opens two accounts: a giver on the shard of an account, and a seller on another one if the ledger has several. */
+export async function openAround(ledger, id) {
+  const at = `/ledgers/${ledger}`;
+  const { shards } = await open.send('GET', at);
+  const shardOf = async account => (await open.send('GET', `${at}/accounts/${account}`)).seen.shard;
+  const own = await shardOf(id);
+  async function first(name, isRight) {
+    for (let number = 1; ; number++) {
+      await open.send('POST', `${at}/accounts`, { id: `${name}:${number}`, asset: 'EUR/2', overdraft: 'unlimited' });
+      if (isRight(await shardOf(`${name}:${number}`))) {
+        return `${name}:${number}`;
+      }
+    }
+  }
+
+  return { giver: await first('giver', shard => shard === own), seller: await first('shop', shard => shards === 1 || shard !== own) };
 }
 
 /** Makes the webhook `orders` look dead, with a failed event. A real one needs three days for that. */

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { has, promise } from './harness.js';
 import { newShop } from './shop.js';
-import { plain } from './users.js';
+import { isWrite, onNextWrite, plain } from './users.js';
 import { open, read } from './world.js';
 
 const UNKNOWN = 'The outcome is not known';
@@ -32,7 +32,7 @@ async function reviewRefund(page, shop) {
 /** Confirms that refund, whose request never reaches the service. */
 async function loseRefund(page, shop) {
   const user = await reviewRefund(page, shop);
-  await page.route('**/batches', route => route.abort(), { times: 1 });
+  await onNextWrite(page, '**/batches', route => route.abort());
   has(await user.confirm('Refund 5.00 EUR'), UNKNOWN);
   return user;
 }
@@ -41,7 +41,7 @@ promise('a refund whose answer is lost is offered again after its tab is closed,
   const [shop, front] = [await newShop('closed-tab'), await frontOf(open)];
   const page = await visit(front);
   const first = await reviewRefund(page, shop);
-  front.loses = request => request.includes('/batches');
+  front.loses = isWrite;
   has(await first.confirm('Refund 5.00 EUR'), UNKNOWN);
   front.loses = () => false;
   await page.close();
@@ -63,7 +63,7 @@ promise('a correction across shards is finished in a new tab', async ({ visit })
   await user.press('Correct');
   await user.fill('Debit', 'costs:fees');
   await user.press('Review');
-  await page.route('**/correct', route => route.abort());
+  await onNextWrite(page, '**/correct', route => route.abort());
   has(await user.confirm('Correct to 980.00 EUR'), UNKNOWN);
   await page.close();
   assert.deepEqual(await Promise.all(['costs:rent', 'costs:fees'].map(shop.balance)), ['98000', '0']);

@@ -6,6 +6,22 @@ import { settled, textWhen } from './world.js';
 
 const MOST_TABS = 80;
 
+/** True for a front's line of a request that changes something. */
+export const isWrite = request => !/^GET |\/preview |"preview":true/.test(request);
+
+/** Handles the next request to an address that is no preview. A confirmation previews once more before it sends. */
+export function onNextWrite(page, address, handle) {
+  let isHandled = false;
+  return page.route(address, route => {
+    if (isHandled || route.request().postDataJSON()?.preview) {
+      return route.fallback();
+    }
+
+    isHandled = true;
+    return handle(route);
+  });
+}
+
 /** Each step waits for the page, and returns the text of the dialog, or else that of the page. */
 export function plain(page, hands = {}) {
   const { activate = one => one.click(), write = (one, text) => one.fill(text), check = one => one.check() } = hands;
@@ -69,7 +85,7 @@ export function unlucky(page, front) {
   const user = plain(page);
   user.confirm = async name => {
     const sent = [];
-    front.loses = request => !/^GET |\/preview /.test(request) && sent.push(request) && sent.indexOf(request) === sent.length - 1;
+    front.loses = request => isWrite(request) && sent.push(request) && sent.indexOf(request) === sent.length - 1;
     await user.button(name).dblclick();
     assert.match(await user.sees(), /The outcome is not known/);
     assert.equal(new Set(sent).size, sent.length);
