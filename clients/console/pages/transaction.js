@@ -119,8 +119,8 @@ async function heldNote(ledger, payment) {
 
 /** @param {OrderHistory} history A payment of a single transaction needs no sums. */
 function figures(history) {
-  const { steps, captures, reversals, isComplete } = history;
-  if (!isComplete || !isPayment(history) || steps.length + captures.length + reversals.length === 1) {
+  const { steps, captures, corrections, reversals, isComplete } = history;
+  if (!isComplete || !isPayment(history) || [steps, captures, corrections, reversals].flat().length === 1) {
     return null;
   }
 

@@ -156,7 +156,7 @@ promise('the ledger refuses a correction that another has overtaken after the la
   has(await user.confirm('Correct to 50.00 EUR'), OUT_OF_DATE, 'has charged 41.00 EUR');
   assert.deepEqual(await balances('fees'), [0]);
   const rows = await page.locator('dialog .row').evaluateAll(all => all.map(row => row.querySelectorAll('input')[1].value));
-  assert.deepEqual([rows.length, rows[0], rows.at(-1)], [4, 'seller', 'fees']);
+  assert.deepEqual([rows.length, rows[0], rows.at(-1)], [3, 'seller', 'fees']);
 });
 
 promise('a busy account and an outage do not make a review out of date', async ({ visit }) => {
