@@ -18,7 +18,7 @@ public partial class PaymentRow
     /// </summary>
     public string Subject { get; set; } = "";
 
-    /// <summary>What the row is, and how far its command has got.</summary>
+    /// <summary>The kind of the row, and the progress of its command.</summary>
     public PaymentState State { get; set; }
 
     /// <summary>When the row was made, in microseconds since 1970. Commands are sent in this order.</summary>

@@ -15,7 +15,7 @@ using Synod.Testing;
 
 namespace Synod.AspNetCore.Tests;
 
-/// <summary>What the user of an application gets if its route does not catch an error of the ledger.</summary>
+/// <summary>The response of an application whose route does not catch an error of the ledger.</summary>
 public class ProblemDetailsTests
 {
     private const string Secret = "wallets:bob";

@@ -2,7 +2,7 @@ using Synod.SeededBugs;
 
 namespace Synod.EntityFrameworkCore.Tests;
 
-/// <summary>Whatever fails, each order is paid exactly once or not at all, and no money stays reserved.</summary>
+/// <summary>After any fault, each order is paid exactly once or not at all, and no money stays reserved.</summary>
 public class PaymentFaultTests
 {
     private const int SampleStride = 8;

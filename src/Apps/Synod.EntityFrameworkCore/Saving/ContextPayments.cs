@@ -41,7 +41,7 @@ internal sealed class ContextPayments(DbContext db, PaymentRuntime runtime, Ledg
         return rows;
     }
 
-    /// <summary>Reserves the unsaved payments. Whatever it throws, EF Core has saved nothing.</summary>
+    /// <summary>Reserves the unsaved payments. If this throws, EF Core has saved nothing.</summary>
     public async Task BeginSaveAsync(CancellationToken stop)
     {
         var rows = ListUnsaved();
