@@ -15,7 +15,8 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     public static readonly AnswerOption Asset = new("asset", "CODE[/SCALE]",
         "the currency, such as EUR or BTC/8, if the file does not state it, or several between commas", Repeats: true);
 
-    public static readonly AnswerOption Dates = new("dates", "dmy|mdy", "whether the day or the month comes first, if that is ambiguous");
+    public static readonly AnswerOption DateColumn = new("date-column", "COLUMN", "the column of the dates on which lines are booked");
+    public static readonly AnswerOption Dates = new("dates", "dmy|mdy|ymd", "the order of day, month and year, if that is ambiguous");
     public static readonly AnswerOption Encoding =
         new("encoding", "NAME", "The file's encoding, such as windows-1252. Default: the mapping's, or UTF-8");
 
@@ -55,7 +56,7 @@ internal sealed record AnswerOption(string Name, string Value, string Descriptio
     /// <summary>All options.</summary>
     public static readonly IReadOnlyList<AnswerOption> All =
     [
-        Account, Asset, Dates, Encoding, Amount, Units, Positive, In, Out, Fee, Booked, NotBooked, Accounts, Deduct, Add, Unrelated,
-        Outgoing, Skip, Balances, Gaps, Zone, Category,
+        Account, Asset, DateColumn, Dates, Encoding, Amount, Units, Positive, In, Out, Fee, Booked, NotBooked, Accounts, Deduct, Add,
+        Unrelated, Outgoing, Skip, Balances, Gaps, Zone, Category,
     ];
 }

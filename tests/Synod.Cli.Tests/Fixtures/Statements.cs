@@ -73,7 +73,7 @@ internal sealed record Statements(byte[] Content, string Answers, string Balance
             "Date;Text;Amount;Balance\n13.02.2026;Kiosk;4,20;95,80\n14.02.2026;Kino;11,00;84,80\n", "--asset EUR/2", "bank -1520 EUR/2", 2),
         ["pending lines"] = Of(
             "Type,Started Date,Completed Date,Description,Amount,Fee,Currency,State,Balance\n"
-            + "CARD_PAYMENT,2026-02-03 10:00:00,2026-02-04 11:00:00,Kiosk,-4.20,0.00,EUR,COMPLETED,95.80\n"
+            + "CARD_PAYMENT,2026-02-04 10:00:00,2026-02-04 11:00:00,Kiosk,-4.20,0.00,EUR,COMPLETED,95.80\n"
             + "TRANSFER,2026-02-05 10:00:00,2026-02-05 11:00:00,To Ana,-20.00,0.50,EUR,COMPLETED,75.30\n"
             + "CARD_PAYMENT,2026-02-06 10:00:00,,Kino,-11.00,0.00,EUR,PENDING,\n",
             "", "bank -2470 EUR/2", 2),

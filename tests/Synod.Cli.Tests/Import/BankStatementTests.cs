@@ -110,7 +110,7 @@ public sealed class BankStatementTests
     [InlineData(Card, "--asset EUR --positive out", "-1400 -1600")]
     [InlineData(Card + "2025-03-21,Tea,4.00,1.00\n2025-03-22,Tea,4.00,9.00\n", Euro + " --unrelated Balance", "? ?")]
     [InlineData("Transaction Date,Post Date,Amount,Balance\n2025-03-17,2025-03-18,-4.00,6.00\n2025-03-18,2025-03-21,-2.00,4.00\n",
-        Euro, "600 400")]
+        Euro + " --date-column Transaction_Date", "600 400")]
     public async Task A_table_gives_its_balance_in_a_row_or_a_column(string file, string answers, string balances) =>
         Assert.Equal(balances, BalancesOf(await ReadAsync(file, answers), "03-19 03-31"));
 

@@ -61,10 +61,10 @@ public class LineTests
 
     [Theory]
     [InlineData("Date,Currency,Amount\n2026-03-02,EUR,-4.00\n2026-03-03,ETH,-0.25\n", "", "bank -400 in 1, refused 3")]
-    [InlineData("Date,Zz,Amount\n2026-03-02,EUR,-4.00\n2026-03-03,ETH,-0.25\n", "", "bank -400 in 1, refused 3")]
+    [InlineData("Date,Zz,Amount\n2026-03-02,EUR,-4.00\n2026-03-03,ETH,-0.25\n", Euro, "? unrelated Zz | asset")]
     [InlineData(
         "Date,Currency,Amount\n2026-03-02,EUR,-4.00\n2026-03-03,ETH,-0.25\n", "--asset ETH/6", "bank:ETH -250000, bank:EUR -400 in 2")]
-    [InlineData("Date,Currency,Amount\n2026-03-03,ETH,-0.25\n", Euro, " in 0, refused 2")]
+    [InlineData("Date,Currency,Amount\n2026-03-03,ETH,-0.25\n", Euro, "? unrelated Currency | asset")]
     [InlineData("Date,Currency,Amount\n2026-03-03,ETH,-0.25\n", "", "? asset")]
     [InlineData(
         "Date,Amount,Currency,Amount,Currency\n2026-03-02,-900,JPY,-6.00,EUR\n2026-03-03,-5.00,EUR,-5.00,EUR\n", "", "bank -1100 in 2")]
@@ -125,7 +125,9 @@ public class LineTests
     [InlineData(":20:X\n:25:1\n:60F:C260202EUR1,00\n:61:2602300302DR9,90NCHGNONREF\n", "valueDate", "2026-02-28")]
     public async Task A_value_date_of_30_February_is_the_last_day_of_the_month(string file, string column, string day)
     {
-        var row = Assert.Single(await Maps.ReadAsync(await Downloads.MapOfAsync(file, Euro), Encoding.UTF8.GetBytes(file)));
+        var answers = file.StartsWith(':') ? "" : "--date-column Buchungstag --dates dmy";
+
+        var row = Assert.Single(await Maps.ReadAsync(await Downloads.MapOfAsync(file, $"{Euro} {answers}"), Encoding.UTF8.GetBytes(file)));
 
         Assert.Contains(new(column, day), row.Transaction!.Metadata.Pairs);
     }

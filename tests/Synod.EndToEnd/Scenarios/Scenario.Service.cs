@@ -189,7 +189,8 @@ public partial class Scenario
         var suggested = await PreviewAsync(
             File, "account=my:bank", "accounts=none", "asset=USD", "dates=dmy", "encoding=utf-8", "amount=Amount", "positive=in", "in=Up",
             "out=Down", "fee=extra", "booked=Fine", "not-booked=Nope", "deduct=Tip", "add=Rebate", "unrelated=Discount",
-            "units=major", "category=rent=rents", "outgoing=gross", "skip=Notes", "gaps=refuse", "zone=IST=+05:30", "balances=funds")
+            "units=major", "category=rent=rents", "outgoing=gross", "skip=Notes", "gaps=refuse", "zone=IST=+05:30", "balances=funds",
+            "date-column=Date")
             .Is(200, "questions=[]", "transactions.0.transfers.*.credit=rents my:bank my:bank income");
 
         await PreviewAsync(File, "mapping=" + suggested["mapping"]).Is(200, "transactions=" + suggested["transactions"]);

@@ -13,6 +13,9 @@ internal sealed class BalanceCheck(bool isDebt)
 
     // For each account, the row after its last line that states a balance and has no amount.
     private readonly Dictionary<AccountId, MappedRow> _trailing = [];
+
+    // The figures above the table, without an opening balance.
+    private readonly List<(long Line, BigInteger Figure)> _titles = [];
     private readonly Gaps _gaps = new();
     private BigInteger _missing;
     private long _opposite;
@@ -42,6 +45,16 @@ internal sealed class BalanceCheck(bool isDebt)
         : IsOpposite ? ["the balance falls when money comes in, so either it is a debt, as on a card, or in and out are swapped"]
         : Misfits > 1 && _missing.IsZero ? _gaps.Warnings.Append("these amounts cancel out: the lines may only be out of order")
         : _gaps.Warnings;
+
+    /// <summary>Takes a row above the header, with the figures that it has.</summary>
+    public void TakeTitle(MappedRow title, IEnumerable<BigInteger> figures)
+    {
+        Take(title);
+        if (title.Stated?.Kind != Summary.Opening)
+        {
+            _titles.AddRange(figures.Select(figure => (title.Line.Number, figure)));
+        }
+    }
 
     /// <summary>Checks a line against the one before it of the same account.</summary>
     public void Take(MappedRow row)
@@ -74,7 +87,7 @@ internal sealed class BalanceCheck(bool isDebt)
         }
     }
 
-    /// <summary>Checks the last balances, and if there is no gap, the sum of all lines against the opening and closing balances.</summary>
+    /// <summary>Checks the last balances, and if there is no gap, that the lines reach the file's closing balance.</summary>
     public void End()
     {
         foreach (var row in _trailing.Values)
@@ -85,8 +98,14 @@ internal sealed class BalanceCheck(bool isDebt)
             }
         }
 
-        if (Misfits > 0 || _first is null || _opening is null || _closing is not var (closing, sumBefore, before) || _sum is not { } sum)
+        if (Misfits > 0 || _first is null || _sum is not { } sum)
         {
+            return;
+        }
+
+        if (_opening is null || _closing is not var (closing, sumBefore, before))
+        {
+            CompareEnd(_first);
             return;
         }
 
@@ -107,10 +126,50 @@ internal sealed class BalanceCheck(bool isDebt)
             return;
         }
 
+        if (change == -sum && closing.Stated.MayLackSign)
+        {
+            return;
+        }
+
         Coverage.Contradict(_first.Account);
         _opposite += change == -sum ? 1 : 0;
         var where = $"between the balances in lines {_opening.Line.Number.Grouped()} and {closing.Line.Number.Grouped()}";
         _gaps.AddSum(where, sum, change, _first.Asset);
+    }
+
+    // A running balance fits a download that was cut off, too. Only a figure outside the table shows where the lines must end.
+    private void CompareEnd(MappedRow first)
+    {
+        if (!_last.TryGetValue(first.Account, out var last))
+        {
+            return;
+        }
+
+        // Such a figure may lack its sign.
+        var end = last.Balance + last.Since;
+        bool IsEnd(BigInteger figure) => BigInteger.Abs(figure) == BigInteger.Abs(end) || figure == last.Balance;
+        string Place(BigInteger figure, long line) => $"{Gaps.Text(figure, first.Asset)} in line {line.Grouped()}";
+        if (_titles is [.., var title] && !_titles.Exists(one => IsEnd(one.Figure)))
+        {
+            Coverage.UnreachedFigure = Place(title.Figure, title.Line);
+        }
+
+        // A row between two lines closes only a page or a day, and some banks call the opening balance "carried forward".
+        if (_closing is not ({ Stated.Balance: var stated } closing, _, var before) || (before > 0 && before < _lines)
+            || IsEnd(stated) || stated == first.Balance - first.Change)
+        {
+            return;
+        }
+
+        // A row with a date may have the balance of the later day of the download.
+        Coverage.UnreachedFigure = Place(isDebt ? -stated : stated, closing.Line.Number);
+        if (!closing.Line.Fields.Any(cell => !TitleRow.IsFigure(cell) && cell.Any(char.IsAsciiDigit)))
+        {
+            Coverage.Contradict(first.Account);
+            _gaps.Add(
+                stated - end, first.Asset,
+                $"at the end: the closing balance is {Coverage.UnreachedFigure}, and the lines lead to {AsWritten(end, first.Asset)}");
+        }
     }
 
     private void Compare(MappedRow row)

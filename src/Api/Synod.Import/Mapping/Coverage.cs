@@ -8,6 +8,9 @@ internal sealed class Coverage
     private readonly HashSet<AccountId> _unchanged = [];
     private readonly Dictionary<AccountId, long> _unchecked = [];
 
+    /// <summary>A figure that may be the closing balance, with its place, if the lines end at another balance; else null.</summary>
+    public string? UnreachedFigure { get; set; }
+
     public void Confirm(AccountId account, long lines) => _confirmed[account] = _confirmed.GetValueOrDefault(account) + lines;
 
     /// <summary>Confirms an account's first lines, whose sum leads from an opening to a closing balance.</summary>
@@ -21,6 +24,9 @@ internal sealed class Coverage
     public void NoteUnchecked(MappedRow row) => _unchecked.TryAdd(row.Account, row.Line.Number);
 
     public bool IsUnchecked(MappedRow row) => _unchecked.TryGetValue(row.Account, out var line) && line == row.Line.Number;
+
+    /// <summary>True for such a line if its amount is also its balance.</summary>
+    public bool MayCarryBalance(MappedRow row) => row.Transaction is not null && row.Balance == row.Change && IsUnchecked(row);
 
     public void Contradict(AccountId account) => _contradicted.Add(account);
 

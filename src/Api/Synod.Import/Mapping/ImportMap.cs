@@ -46,6 +46,12 @@ internal sealed record ImportMap(
     /// <summary>True if a table's balances are a debt, which rises when money goes out.</summary>
     public bool BalanceIsDebt { get; init; }
 
+    /// <summary>True if the bank begins each file with a row that carries the balance over.</summary>
+    public bool CarriesBalance { get; init; }
+
+    /// <summary>The columns of amounts whose currency is not in <see cref="Currency"/>, each with the column that has it.</summary>
+    public IReadOnlyDictionary<string, string> AmountCurrencies { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The id of the file that the mapping was suggested for, if nobody named that file's account; else null.</summary>
     public string? AccountAssumedFor { get; init; }
 
@@ -85,6 +91,7 @@ internal sealed record ImportMap(
         .Concat(Status.Select(status => status.Column))
         .Concat(Journal?.By ?? [])
         .Concat(File.Repeat)
+        .Concat(AmountCurrencies.Values)
         .Concat(new[] { Currency, Balance, EffectiveAt }.OfType<string>())
         .Distinct();
 

@@ -91,6 +91,7 @@ internal sealed record TransactionDocument2(
     IReadOnlyList<FeeDocument>? Extras = null,
     string? Balance = null,
     bool BalanceIsDebt = false,
+    bool CarriesBalance = false,
     bool AllowGaps = false,
     string? EffectiveAt = null,
     string Reference = "",
@@ -99,10 +100,13 @@ internal sealed record TransactionDocument2(
 /// <summary>The amount's column, its format, and how its direction is given.</summary>
 internal sealed record AmountDocument2(
     string? Column = null, DirectionDocument? Direction = null, string? In = null, string? Out = null, string? Positive = null,
-    string? Decimal = null, int Decimals = 0, string? Units = null)
+    string? Decimal = null, int Decimals = 0, string? Units = null, Dictionary<string, string>? Currencies = null)
 {
     /// <summary>The value of <see cref="Units"/> with which 1999 is 19.99 USD.</summary>
     public const string Minor = "minor";
+
+    /// <summary>The columns of its numbers.</summary>
+    public IEnumerable<string> Columns() => new[] { Column, In, Out }.OfType<string>();
 }
 
 /// <summary>A column that says whether money came in or left, and its words for that.</summary>

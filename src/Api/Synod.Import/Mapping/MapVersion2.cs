@@ -65,6 +65,8 @@ internal static class MapVersion2
             Journal = document.Journal,
             Numbers = numbers,
             BalanceIsDebt = transaction.BalanceIsDebt,
+            CarriesBalance = transaction.CarriesBalance,
+            AmountCurrencies = AmountCurrenciesOf(document),
             AccountAssumedFor = document.AccountAssumedFor,
             AllowsGaps = transaction.AllowGaps,
             Unrelated = document.Unrelated,
@@ -80,6 +82,7 @@ internal static class MapVersion2
         var amount = document.Transaction.Amount;
         Answered("transaction.account", transaction.Account, $"which account do the lines belong to? Enter the account, or {again}");
         Answered("transaction.amount.column", amount.Column, $"which column is the amount? Enter it, or {again}");
+        Answered("transaction.effectiveAt", transaction.EffectiveAt, $"which column has the dates? Enter it, or {again}");
         Answered("transaction.amount.in", amount.In, $"which column is incoming money? Enter 'in' and 'out', or {again}");
         Answered("transaction.amount.direction", amount.Direction?.In, $"which words mean incoming money? Enter them, or {again}");
         Answered("transaction.fee.taken", transaction.Fee?.Taken, $"does the amount include the fee? To answer, {again}");
@@ -135,9 +138,19 @@ internal static class MapVersion2
             : [.. document.Assets.Select(Asset.Parse)];
     }
 
+    private static Dictionary<string, string> AmountCurrenciesOf(MapDocument2 document)
+    {
+        var amount = document.Transaction.Amount;
+        var named = amount.Currencies ?? [];
+        return named.Any(pair => pair.Value is null || !amount.Columns().Contains(pair.Key) || document.Currency is null)
+            ? throw new FormatException(
+                "an amount's 'currencies' needs the mapping's 'currency', and must pair its own columns with those of their currencies")
+            : named;
+    }
+
     private static DateText DateOf(string column, DateDocument date)
     {
-        var question = $"does the day or the month come first? Enter the format, or {Again("--dates")}";
+        var question = $"in which order are day, month and year? Enter the format, or {Again("--dates")}";
         Answered($"dates.{column}.format", date.Format, question);
         return MapRules.DateOf(column, date);
     }

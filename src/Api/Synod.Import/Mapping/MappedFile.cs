@@ -131,9 +131,9 @@ internal sealed class MappedFile : IAsyncDisposable
     public async Task<BalanceCheck> CheckAsync(IEnumerable<TableRow> titles, long patience = long.MaxValue)
     {
         var check = new BalanceCheck(_map.BalanceIsDebt);
-        foreach (var title in titles)
+        foreach (var title in titles.Select(_mapper.ReadTitle))
         {
-            check.Take(_mapper.LeaveOut(title, ""));
+            check.TakeTitle(title, _mapper.FiguresIn(title));
         }
 
         while (check.Misfits - check.Fits < patience && await ReadAsync() is { } row)
@@ -168,6 +168,7 @@ internal sealed class MappedFile : IAsyncDisposable
     {
         TableRow? above = null;
         var lines = _map.File.JoinsExtraCells ? _lines().Select(_mapper.JoinExtraCells) : _lines();
+        lines = _map.AmountCurrencies.Count == 0 ? lines : lines.Select(_mapper.GatherCurrency);
         return _map.File.Repeat.Count == 0 ? lines : lines.Select(row => above = _mapper.Repeat(row, above));
     }
 
@@ -236,7 +237,7 @@ internal sealed class MappedFile : IAsyncDisposable
                         Audit = isChecked ? await FileAudit.RunAsync(map, file, new(reading, header, skipped), By) : FileAudit.None,
                         Id = file.Id,
                         Header = header,
-                        Titles = [.. above.Take(skipped).Select(title => mapper.LeaveOut(title, ""))],
+                        Titles = [.. above.Take(skipped).Select(mapper.ReadTitle)],
                         Closings = () => file.Lines(map.File).Where(line => line.Summary == Summary.Closing),
                     };
                 }

@@ -62,7 +62,11 @@ internal sealed record ReadLine(TableRow Row, LineValues Values, LineMove? Move,
 }
 
 /// <summary>An opening or closing balance in a row of a table, in minor units.</summary>
-internal sealed record StatedBalance(Summary Kind, BigInteger Balance);
+internal sealed record StatedBalance(Summary Kind, BigInteger Balance)
+{
+    /// <summary>True for a figure inside a title's text, where a debt often has no sign.</summary>
+    public bool MayLackSign { get; init; }
+}
 
 /// <summary>An account's balance at the end of a day, as a statement gives it: in minor units, signed like a line's change.</summary>
 internal sealed record ClosingBalance(AccountId Account, Asset Asset, DateOnly Date, BigInteger Balance)

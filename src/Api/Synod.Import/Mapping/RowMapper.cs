@@ -38,6 +38,21 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
         return line with { Fields = fields };
     }
 
+    /// <summary>A line with the currency of its amount in the mapping's <c>currency</c> column, if another column has it.</summary>
+    public TableRow GatherCurrency(TableRow line)
+    {
+        var values = ValuesOf(line);
+        var own = map.AmountCurrencies.FirstOrDefault(amount => values[amount.Key].AsSpan().ContainsAnyInRange('1', '9')).Value;
+        if (own is null || line.Fields.Length < width)
+        {
+            return line;
+        }
+
+        var fields = line.Fields.ToArray();
+        fields[positions[map.Currency!]] = values[own];
+        return line with { Fields = fields };
+    }
+
     /// <summary>A line whose cells beyond the header are joined to its last column.</summary>
     public TableRow JoinExtraCells(TableRow line) => line.Fields.Length <= width ? line : line with
     {
@@ -134,6 +149,18 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
     /// <summary>Leaves out a row, and keeps the balance that it states.</summary>
     public MappedRow LeaveOut(TableRow line, string why) => new(line, null, why) { IsIgnored = true, Stated = StatedIn(line) };
 
+    /// <summary>Reads a row above the header, which may state a balance.</summary>
+    public MappedRow ReadTitle(TableRow title)
+    {
+        var row = LeaveOut(TitleRow.Split(title), "");
+        var isInText = !row.Line.Fields.SequenceEqual(title.Fields);
+        return isInText && row.Stated is { } stated ? row with { Stated = stated with { MayLackSign = true } } : row;
+    }
+
+    /// <summary>The figures in such a row, in minor units.</summary>
+    public IEnumerable<BigInteger> FiguresIn(MappedRow title) => title.Line.Fields.Where(TitleRow.IsFigure)
+        .Select(cell => map.Numbers.TryRead(cell, map.Assets[0], out var figure, out _) ? figure : (BigInteger?)null).OfType<BigInteger>();
+
     /// <summary>Leaves out a line that the bank took back, and keeps its former transaction.</summary>
     public MappedRow Withdraw(TableRow line)
     {
@@ -173,7 +200,7 @@ internal sealed class RowMapper(ImportMap map, IReadOnlyDictionary<string, int> 
 
         // Some banks mark such a row's figure, as in "4.100,00|".
         line = line with { Fields = [.. line.Fields.Select(cell => cell.Trim('|', '*', ' '))] };
-        var cells = line.Fields.Where(cell => WrittenNumber.OfMoney(cell) is { DecimalMark: not null }).Distinct().ToArray();
+        var cells = line.Fields.Where(TitleRow.IsFigure).Distinct().ToArray();
         if (cells is not [var text] || !map.Numbers.TryRead(text, asset, out var balance, out _))
         {
             return null;

@@ -11,14 +11,15 @@ internal sealed class Confirmation
     private const int MaxExample = 40;
 
     private readonly ImportMap _map;
+    private readonly Coverage _coverage;
     private readonly int[] _kindsAt;
     private readonly Dictionary<(AccountId Account, string Kind, bool IsIncoming), Lines> _kinds = [];
 
-    /// <param name="header">The names of the file's columns.</param>
-    public Confirmation(ImportMap map, IReadOnlyList<string> header)
+    public Confirmation(ImportMap map, MappedFile file)
     {
         _map = map;
-        _kindsAt = [.. TableColumns.Find(header, (map.Transfers as StatementTransfers)?.KindColumns ?? [], out _).Values];
+        _coverage = file.Coverage;
+        _kindsAt = [.. TableColumns.Find(file.Header, (map.Transfers as StatementTransfers)?.KindColumns ?? [], out _).Values];
     }
 
     /// <summary>Adds a line that would be booked.</summary>
@@ -41,7 +42,15 @@ internal sealed class Confirmation
     }
 
     /// <summary>The question, once all lines are taken.</summary>
-    public OpenQuestion Ask(ImportTally tally, FileTotals totals) => new(
+    public OpenQuestion Ask(ImportTally tally, FileTotals totals) =>
+        !totals.Accounts.Any() && tally.Shown is [var first, ..] ? AskForColumn(first) : AskForYes(tally, totals);
+
+    private static OpenQuestion AskForColumn(RefusedLine first) => new(
+        $"This new mapping refuses every line, such as line {first.Line.Grouped()} ({first.Detail.TrimEnd('.')}). "
+        + "Which column is the amount?" + Wording.Of(cli: " Give it to --suggest with --amount COLUMN, or correct the mapping.", form: ""),
+        [new(AnswerOption.Amount.Name, null, null)]);
+
+    private OpenQuestion AskForYes(ImportTally tally, FileTotals totals) => new(
         "Nothing proves this new mapping. Is this what the file should book?"
         + Wording.Of(cli: $" Give the bank's figure with {FiguresFor(totals)}, or say --yes.", form: ""),
         [
@@ -56,6 +65,9 @@ internal sealed class Confirmation
             .. tally.Refused > 0 ? [$"refused: {tally.Refused.Grouped()}"] : Array.Empty<string>(),
             .. _map.Unrelated is [_, ..] columns ? [$"columns that are not booked: {string.Join(", ", columns)}"] : Array.Empty<string>(),
             .. totals.Accounts.Take(MaxKinds).Select(total => $"net change of {total.Account}: {total.Money(total.Change)}"),
+            .. _coverage.UnreachedFigure is { } figure
+                ? [$"the lines do not end at the {figure}: the file may be cut off"]
+                : Array.Empty<string>(),
         ],
     };
 

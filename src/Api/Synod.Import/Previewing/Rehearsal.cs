@@ -29,7 +29,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         lines.Calendar = calendar;
         var compared = compare?.Invoke(lines);
         var ends = compared is null ? null : EndBalances.Of(map, lines);
-        var summary = map.IsConfirmed == false ? new Confirmation(map, lines.Header) : null;
+        var summary = map.IsConfirmed == false ? new Confirmation(map, lines) : null;
         var importer = new Importer(map, compared ?? (IImportTarget)target, tally, new LineIds(scratch), Batch)
         {
             Booked = summary is null ? null : summary.Take,

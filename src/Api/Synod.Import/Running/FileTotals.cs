@@ -107,8 +107,8 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
     public IReadOnlyList<AccountCheck> Checks => [.. Accounts.Select(CheckOf)];
 
     /// <summary>True if the file's balances or a control total show, for each account, that the mapping reads its lines right.</summary>
-    public bool ProvesMapping => _accounts.Count > 0 && _accounts.Values.All(
-        total => total.IsProved || (!LacksLines && coverage.DoubtOf(total.Account, total.Lines) is null));
+    public bool ProvesMapping => _accounts.Count > 0 && _accounts.Values.All(total => total.IsProved
+        || (!LacksLines && coverage.UnreachedFigure is null && coverage.DoubtOf(total.Account, total.Lines) is null));
 
     public void Add(MappedRow row)
     {
@@ -190,7 +190,8 @@ internal sealed class FileTotals(ImportMap map, Coverage coverage)
         var doubt = LacksLines ? "the file has refused lines" : coverage.DoubtOf(total.Account, total.Lines);
         if (doubt is null)
         {
-            return new(ByBalances, total.End is null ? SumsAgree : "checked against the file's balances");
+            var proviso = coverage.UnreachedFigure is { } figure ? $", but the lines do not end at the {figure}" : "";
+            return new(ByBalances, (total.End is null ? SumsAgree : "checked against the file's balances") + proviso);
         }
 
         return new(null, total.Verdict is null ? $"not checked: {doubt}" : $"not checked: {doubt}, and {total.Verdict.Detail}");

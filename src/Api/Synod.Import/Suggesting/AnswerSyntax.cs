@@ -14,8 +14,8 @@ internal static class AnswerSyntax
         : option == AnswerOption.Zone && !IsZone(text) ? throw new FormatException("Use NAME=OFFSET, such as IST=+05:30.")
         : option == AnswerOption.Encoding && TextEncodings.Of(text) is null ? throw new FormatException(
             "Unknown encoding. Use a name such as utf-8, windows-1252 or big5.")
-        : option.Value.Split('|') is [var one, var other] && text != one && text != other
-            ? throw new FormatException(option == AnswerOption.Dates ? "Use dmy or mdy." : $"Use {one} or {other}.")
+        : option.Value.Split('|') is [.. { Length: > 0 } others, var last] words && !words.Contains(text)
+            ? throw new FormatException($"Use {string.Join(", ", others)} or {last}.")
         : text;
 
     private static bool IsZone(string text) => text.Split('=') is [[_, ..], var offset] && WrittenDate.FindOffset(offset) is not null;

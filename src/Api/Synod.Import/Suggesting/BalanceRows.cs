@@ -6,7 +6,8 @@ namespace Synod.Import;
 
 /// <summary>
 /// Finds lines that may state a balance in words that are not known. Two signs count: the amount is the sum of the lines before it, and the
-/// text mentions a balance. A line with both is left out. A first or last line with one of them is a question.
+/// text mentions a balance. A line with both is left out. A first or last line with one of them is a question. A first line that has a
+/// running balance is left to <see cref="CarriedBalance"/>.
 /// </summary>
 internal static partial class BalanceRows
 {
@@ -35,6 +36,16 @@ internal static partial class BalanceRows
                 same.First().IsSure && lines.Where(line => KeyOf(line) == same.Key).All(line => same.Any(s => s.Row == line))));
 
         string KeyOf(MappedRow row) => string.Join('\n', texts.Select(column => PatternOf(column, row)));
+    }
+
+    /// <summary>A regular expression for a row's text, which next month's row meets although it has another date.</summary>
+    public static string PatternOf(ColumnStudy column, MappedRow row)
+    {
+        var text = column.In(row.Line);
+        var digit = text.AsSpan().IndexOfAnyInRange('0', '9');
+        return digit > 0 && SummaryWords.MentionsBalance(text[..digit])
+            ? $"^{Regex.Escape(text[..digit])}[0-9]"
+            : $"^{Digits().Replace(Regex.Escape(text), "[0-9]+")}$";
     }
 
     private static IEnumerable<(MappedRow Row, bool IsSure)> Suspects(MappedRow[] rows, MappedRow[] lines)
@@ -67,7 +78,7 @@ internal static partial class BalanceRows
         // If the lines alone lead to the closing balance, the account was empty before them, or the first one is the opening balance.
         var first = lines[0];
         var isIncluded = isClosed || Stated(Summary.Closing) == sum;
-        if (opening is null && SummaryWords.Of(first.Line.Fields) == Summary.None && (first.Balance ?? first.Change) == first.Change
+        if (opening is null && first.Balance is null && SummaryWords.Of(first.Line.Fields) == Summary.None
             && (isIncluded || IsNamed(first)))
         {
             yield return (first, isIncluded && IsNamed(first));
@@ -76,16 +87,6 @@ internal static partial class BalanceRows
 
     private static bool IsNamed(MappedRow line) =>
         (line.Balance ?? line.Change) == line.Change && line.Texts.Any(SummaryWords.MentionsBalance);
-
-    // Next month's row has another date in its text.
-    private static string PatternOf(ColumnStudy column, MappedRow row)
-    {
-        var text = column.In(row.Line);
-        var digit = text.AsSpan().IndexOfAnyInRange('0', '9');
-        return digit > 0 && SummaryWords.MentionsBalance(text[..digit])
-            ? $"^{Regex.Escape(text[..digit])}[0-9]"
-            : $"^{Digits().Replace(Regex.Escape(text), "[0-9]+")}$";
-    }
 
     private static Doubt DoubtOf(MappedRow row, Dictionary<string, string> patterns, bool isSure)
     {

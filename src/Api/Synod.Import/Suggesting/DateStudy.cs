@@ -4,6 +4,12 @@ namespace Synod.Import;
 /// <param name="formats">The formats that it begins with.</param>
 internal sealed class DateStudy(IReadOnlyList<DateText> formats)
 {
+    /// <summary>The answer of <c>--dates</c> for a year of two digits that stands first.</summary>
+    public const string YearFirst = "ymd";
+
+    // A ledger accepts no earlier date, so a reading that gives one does not fit.
+    private const int FirstYear = 1970;
+
     // A column whose first values are not dates has none.
     private const int MaxMisfitsBeforeFirst = 20;
 
@@ -11,7 +17,8 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     [
         "yyyy-MM-dd", "yyyy/M/d", "yyyy.M.d", "yyyyMMdd", "d/M/yyyy", "M/d/yyyy", "d-M-yyyy", "M-d-yyyy", "d.M.yyyy", "d.M.yyyy.",
         "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy", "d MMM yy",
-        "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "ddMMyyyy", "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日",
+        "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "yy/M/d", "yy-M-d", "yy.M.d", "ddMMyyyy", "MMddyyyy", "ddMMyy", "MMddyy",
+        "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日",
         "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy", "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy",
         "yyyy:M:d", "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd", "d. MMM yyyy",
     ];
@@ -37,17 +44,23 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     /// <summary>False once it is clear that the column has no dates.</summary>
     public bool IsPossible => Count > 0 || _misfits < MaxMisfitsBeforeFirst;
 
-    /// <summary><c>dmy</c> or <c>mdy</c> if a day past the 12th shows which stands first; else null.</summary>
-    public string? Order => FormatOf(null)?.Format switch
+    /// <summary>The formats that read all dates, one for each order of day, month and year.</summary>
+    public IReadOnlyList<DateText> Readings =>
+        _formats.Where(format => OrderOf(format) is not null).DistinctBy(OrderOf).ToArray() is [_, ..] ordered ? ordered : [_formats[0]];
+
+    /// <summary>The answer of <c>--dates</c> that chooses a format; null if it has a month's name, or a full year first.</summary>
+    public static string? OrderOf(DateText format) => format.Format switch
     {
-        ['d', '/' or '-' or ':', 'M', not 'M', ..] => "dmy",
-        ['M', '/' or '-' or ':', ..] => "mdy",
+        var text when text.Contains("MMM", StringComparison.Ordinal) => null,
+        ['d', ..] => "dmy",
+        ['M', ..] => "mdy",
+        ['y', 'y', not 'y', ..] => YearFirst,
         _ => null,
     };
 
     /// <summary>True for a format of bare digits.</summary>
     public static bool IsDigits(DateText format) =>
-        format.Format is "yyyyMMdd" or "yyyyMMddHHmmss" or "ddMMyyyy" or "yyMMdd" or DateText.Serial;
+        format.Format.All(char.IsAsciiLetter) && !format.Format.Contains("MMM", StringComparison.Ordinal);
 
     /// <summary>All formats. Two-digit years are in the hundred years that end with next year.</summary>
     public static IReadOnlyList<DateText> FormatsOn(DateTimeOffset today) =>
@@ -84,11 +97,9 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
         return true;
     }
 
-    /// <summary>The first and the last date of the file.</summary>
-    /// <param name="order">As for <see cref="FormatOf"/>. Until the whole file is read, its dates may mean something else.</param>
-    public (DateTimeOffset First, DateTimeOffset Last) SpanOf(string? order)
+    /// <summary>The first and the last date of the file, by one of the <see cref="Readings"/>.</summary>
+    public (DateTimeOffset First, DateTimeOffset Last) SpanOf(DateText format)
     {
-        var format = FormatOf(order) ?? _formats[0];
         return (Read(_first), Read(_last));
 
         DateTimeOffset Read(string text) => format.TryParse(text, out var date) || format.TryParseEndOfFebruary(text, out date)
@@ -96,21 +107,9 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
             : default;
     }
 
-    /// <summary>The format; null if the file does not say whether the day or the month stands first.</summary>
-    /// <param name="order"><c>dmy</c> or <c>mdy</c>, for a file that is ambiguous; null if the user gave none.</param>
-    public DateText? FormatOf(string? order)
-    {
-        var day = _formats.FirstOrDefault(f => f.Format.StartsWith('d'));
-        var month = _formats.FirstOrDefault(f => f.Format is ['M', '/' or '-' or ':', ..]);
-        return day is null || month is null ? _formats[0]
-            : order == "dmy" ? day
-            : order == "mdy" ? month
-            : null;
-    }
-
     private DateText[] FormatsOf(string value)
     {
-        if (_formats.Where(f => f.TryParseExact(value, out _)).ToArray() is { Length: > 0 } exact)
+        if (_formats.Where(f => f.TryParseExact(value, out var date) && date.Year >= FirstYear).ToArray() is { Length: > 0 } exact)
         {
             return exact;
         }
@@ -118,8 +117,9 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
         // A time may follow dates that had none.
         var written = WrittenDate.Of(value);
         var timed = Count == 0 ? [] : _all.Where(f => _formats.Any(day => day.Format == f.Day));
-        return _formats.Where(f => f.TryParse(written, out _)).ToArray() is { Length: > 0 } loose ? loose
-            : timed.Where(f => f.TryParse(written, out _)).ToArray() is { Length: > 0 } longer ? longer
+        bool Reads(DateText format) => format.TryParse(written, out var date) && date.Year >= FirstYear;
+        return _formats.Where(Reads).ToArray() is { Length: > 0 } loose ? loose
+            : timed.Where(Reads).ToArray() is { Length: > 0 } longer ? longer
             : [.. _formats.Where(f => f.TryParseEndOfFebruary(value, out _))];
     }
 }

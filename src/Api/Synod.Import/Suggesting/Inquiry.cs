@@ -15,11 +15,17 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
 
     /// <summary>The mapping of the draft that the file bears out, with the questions that remain.</summary>
     /// <param name="drafts">The drafts that the columns' names and values suggest.</param>
-    /// <param name="others">Drafts for the other columns of money, which are tried if the balances contradict all of the first.</param>
+    /// <param name="others">
+    /// Drafts for the other columns of money. They are tried if all of the first refuse most lines, or if the balances contradict them.
+    /// </param>
     public async Task<Suggestion> ConcludeAsync(IReadOnlyList<Draft> drafts, IEnumerable<Draft> others)
     {
         var tried = await TryAsync(drafts);
-        if (tried.All(t => t.Evidence == MapTrial.Refuted))
+        if (await KeepBookingAsync(tried) is [] && await KeepBookingAsync(await TryAsync(others.Where(IsOneColumn))) is [_, ..] booking)
+        {
+            tried = [.. booking, .. tried.Where(t => IsOneColumn(t.Draft))];
+        }
+        else if (trial.HasBalances && tried.All(t => t.Evidence == MapTrial.Refuted))
         {
             tried.AddRange((await TryAsync(others)).Where(t => t.Evidence > 0));
         }
@@ -40,6 +46,9 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
         return new Suggestion(OpenAmount(document), new Dictionary<string, string>(), [question]);
     }
 
+    // The answer to the question for the amount names one column.
+    private static bool IsOneColumn(Draft draft) => draft.Document.Transaction.Amount.Column is not null;
+
     private static MapDocument2 Apply(Draft draft, IEnumerable<Choice> choices) =>
         choices.Aggregate(draft.Document, (document, choice) => choice.Apply(document));
 
@@ -52,6 +61,10 @@ internal sealed class Inquiry(SuggestAnswers answers, MapTrial trial)
             : row.Change.Sign < 0 ? $"takes {money} out of {row.Account}"
             : $"brings {money} into {row.Account}";
     }
+
+    private ValueTask<TriedDraft[]> KeepBookingAsync(List<TriedDraft> all) => all.ToAsyncEnumerable()
+        .Where(async (TriedDraft tried, CancellationToken _) => !await trial.IsMostlyRefusedAsync(Apply(tried.Draft, tried.Fitting[0])))
+        .ToArrayAsync();
 
     private Doubt Answered(Doubt doubt) =>
         doubt.Choices.FirstOrDefault(c => c.Option is not null && answers.Has(c.Option, c.Value)) is { } given

@@ -53,21 +53,10 @@ internal sealed class KindDoubts(StatementColumns columns, AmountSource source, 
                 yield return Doubt.Silent([Kinds(column, kinds => kinds with { Booked = booked, Open = false })]);
             }
 
-            var opening = hasKinds ? FindOpening(column) : null;
-            foreach (var value in AnsweredIn(column).Union(hasKinds ? ExceptionsIn(column) : [], Alike).Where(value => value != opening))
+            foreach (var value in AnsweredIn(column).Union(hasKinds ? ExceptionsIn(column) : [], Alike))
             {
                 yield return Of(column, value);
             }
-
-            if (opening is not null)
-            {
-                yield return OfOpening(column, opening);
-            }
-        }
-
-        if (Direction is not null && FindOpening(Direction) is { } word)
-        {
-            yield return OfOpening(Direction, word);
         }
     }
 
@@ -100,33 +89,10 @@ internal sealed class KindDoubts(StatementColumns columns, AmountSource source, 
         };
     }
 
-    private static Doubt OfOpening(ColumnStudy column, string value) => Of(column, value) with
-    {
-        Asking = Asking.Always,
-        Question = $"Is the line with '{value}' in '{column.Name}' booked, or does it only carry over the account's balance?",
-    };
-
     // A listed value is taken on trust. So words of direction stay unlisted, and so do purchases that have no minus.
     private bool MayContradict(ColumnStudy column, string value) => DirectionWords.IsClear(value)
         || (DirectionWords.FindAtEnd(value) is { } word && !DirectionWords.MeansIncoming(word, [word]) && !DirectionWords.IsRefund(word)
             && Sample.Any(row => Alike.Equals(column.In(row), value) && source.Column.NumberIn(row) > 0));
-
-    // The kind of a first line that no other line has, if its amount is also its balance. Balances fit it whether or not it moves money.
-    private string? FindOpening(ColumnStudy column)
-    {
-        var (first, last) = document.File!.Order == FileFormatDocument.NewestFirst
-            ? (columns.Table.Last, Sample[0])
-            : (Sample[0], columns.Table.Last);
-        if (first is null || last is null || column.In(first) is not [_, _, _, ..] value || DirectionWords.FindWhole(value) is not null
-            || Sample.Any(row => row != first && Alike.Equals(column.In(row), value)))
-        {
-            return null;
-        }
-
-        bool IsAmountIn(TableRow row, ColumnStudy other) => other.NumberIn(row) != 0 && other.NumberIn(row) == source.Column.NumberIn(row);
-        var balances = columns.All.Except(source.Columns).Where(c => c.IsNumber && (c == columns.Balance || !c.Says.IsKnown));
-        return balances.Any(other => IsAmountIn(first, other) && !IsAmountIn(last, other)) ? value : null;
-    }
 
     // A text with digits that is left out is a row of balances, whose next one has another date.
     private IEnumerable<string> AnsweredIn(ColumnStudy column) => (column.Words ?? Sample.Select(column.In)).Where(value =>

@@ -195,7 +195,7 @@ internal sealed class LineDoubts(StatementColumns columns, string account)
             .Select(name => Transaction(t => t with { Balance = name }))),
     ];
 
-    private IEnumerable<Doubt> OfOrder() => columns.Date.Dates.SpanOf("dmy") is var (first, last) && first != last ? [] :
+    private IEnumerable<Doubt> OfOrder() => columns.Dates.IsNewestFirst is not null ? [] :
     [
         Doubt.Silent([same => same, document => document with { File = document.File! with { Order = FileFormatDocument.NewestFirst } }]),
     ];

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using static Synod.Import.MapChanges;
@@ -19,21 +18,17 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
 
     private readonly string _account = answers.Account;
 
-    // A day above 12 in any column decides the order of day and month for all columns.
-    private readonly string? _order = answers.Of(AnswerOption.Dates)
-        ?? columns.All.Where(c => c.IsDate).Select(c => c.Dates.Order).FirstOrDefault(order => order is not null);
-
     public SuggestAnswers Answers => answers;
 
     /// <summary>A draft for each column that may be the amount of a statement.</summary>
     /// <exception cref="FormatException">No column can be the amount.</exception>
     public IReadOnlyList<Draft> Statements() => [.. new AmountGuess(columns).Find(answers.Of(AnswerOption.Amount)).Select(Statement)];
 
-    /// <summary>Drafts for all columns of money, if the file has balances and no person has named the amount.</summary>
+    /// <summary>Drafts for all columns of money, unless the user or the file's format names the amount.</summary>
     public IEnumerable<Draft> OtherStatements()
     {
-        var isProvable = (columns.Balance is not null || columns.Table.HasSum) && answers.Of(AnswerOption.Amount) is null;
-        foreach (var source in isProvable && !columns.IsOfStatementFormat ? new AmountGuess(columns).Any() : [])
+        var isNamed = answers.Of(AnswerOption.Amount) is not null || columns.IsOfStatementFormat;
+        foreach (var source in isNamed ? [] : new AmountGuess(columns).Any())
         {
             yield return Statement(source);
         }
@@ -70,48 +65,26 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         static bool IsVoid(string word) => word.StartsWith("void", StringComparison.OrdinalIgnoreCase);
     }
 
-    /// <summary>Adds the parts that do not depend on doubts: the questions of currency and dates, and remarks.</summary>
+    /// <summary>Adds the parts that do not depend on doubts: the questions that balances cannot settle, and remarks.</summary>
     /// <exception cref="FormatException">Several assets are given, and no column chooses between them.</exception>
     public Suggestion Finish(Suggestion suggestion)
     {
         var document = suggestion.Document;
-        var questions = new List<OpenQuestion>();
         if (document.Currency is null && answers.Assets.Count > 1)
         {
             throw columns.Lacks("currency", $". Give only one {Wording.Of(cli: "--asset", form: "currency")}");
         }
 
-        if (document.Assets[0] == MapVersion2.Open)
+        // A column of currencies divides the lines among accounts. While it is in doubt, questions about their balances may be false.
+        var later = document is { Assets: [MapVersion2.Open], Currency: not null } ? [] : suggestion.Questions;
+        var questions = new List<OpenQuestion>();
+        foreach (var (question, open) in Assumptions(document))
         {
-            questions.Add(new(
-                "Which currency are the amounts in?" + Wording.Of(cli: " Give it with --asset, such as --asset EUR/2.", form: ""),
-                [new(AnswerOption.Asset.Name, null, null)]));
-        }
-        else if (columns.All.FirstOrDefault(c => c.Name == document.Transaction.Amount.Column) is { } amount
-            && columns.Currency.QuestionOf(amount) is { } ofCurrency)
-        {
-            questions.Add(ofCurrency);
-            document = document with { Assets = [MapVersion2.Open] };
-        }
-
-        if (columns.All.FirstOrDefault(c => document.Dates!.GetValueOrDefault(c.Name)?.Format == MapVersion2.Open) is { } date)
-        {
-            questions.Add(DateQuestion(date));
-        }
-
-        if (ZoneQuestion() is { } ofZone)
-        {
-            questions.Add(ofZone);
-            document = document with { Skip = [MapVersion2.Open] };
-        }
-
-        // A file's own figures are in the unit of its amounts. They would prove the mapping, and nobody would see the sums.
-        if ((document.Transaction.Balance is not null || columns.Table.HasSum) && MayBeInMinorUnits(document))
-        {
-            questions.Add(OpenQuestion.Choosing(
-                "No amount has decimals. Are they in major units, such as dollars, or in minor units, such as cents?",
-                [new(AnswerOption.Units.Name, "major", null), new(AnswerOption.Units.Name, AmountDocument2.Minor, null)]));
-            document = document with { Skip = [MapVersion2.Open] };
+            if (question is not null)
+            {
+                questions.Add(question);
+                document = open(document);
+            }
         }
 
         var transaction = document.Transaction;
@@ -126,13 +99,37 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
                 Confirmed = false,
                 Accounts = [.. document.Accounts.Where(a => transaction.Fee is not null || document.Journal is not null || !IsOfFees(a))],
             },
-            Questions = [.. questions, .. suggestion.Questions],
+            Questions = [.. questions, .. later],
         };
 
         return AddRemarks(suggestion, document);
 
         bool IsOfFees(AccountDocument account) => account != document.Accounts[0] && account.Match is Fees or Fees + ":*";
     }
+
+    // The assumptions that no balance proves. Each has a question, unless the file or the user settles it, and a place in the mapping that
+    // stays open until then.
+    private (OpenQuestion? Question, MapChange Open)[] Assumptions(MapDocument2 document)
+    {
+        var unordered = columns.All.FirstOrDefault(c => document.Dates!.GetValueOrDefault(c.Name)?.Format == MapVersion2.Open);
+        MapChange unaccounted = map => map with { Skip = [MapVersion2.Open] };
+        return
+        [
+            (columns.Currency.Ask(document), map => map with { Assets = [MapVersion2.Open] }),
+            (columns.Dates.ColumnQuestion, Transaction(t => t with { EffectiveAt = MapVersion2.Open })),
+            (unordered is null ? null : columns.Dates.AskForOrder(unordered), same => same),
+            (columns.Dates.AskForZone(), unaccounted),
+            (AskForUnits(document), unaccounted),
+        ];
+    }
+
+    // A file's own figures are in the unit of its amounts. They would prove the mapping, and nobody would see the sums.
+    private OpenQuestion? AskForUnits(MapDocument2 document) =>
+        (document.Transaction.Balance is not null || columns.Table.HasSum) && MayBeInMinorUnits(document)
+            ? OpenQuestion.Choosing(
+                "No amount has decimals. Are they in major units, such as dollars, or in minor units, such as cents?",
+                [new(AnswerOption.Units.Name, "major", null), new(AnswerOption.Units.Name, AmountDocument2.Minor, null)])
+            : null;
 
     private Suggestion AddRemarks(Suggestion suggestion, MapDocument2 document)
     {
@@ -142,7 +139,8 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             suggestion = suggestion.With("transaction.amount", remark);
         }
 
-        if (columns.All.FirstOrDefault(c => c.Name == document.Currency && !CurrencyColumns.IsCurrency(c)) is { Name: var codes })
+        if (columns.All.FirstOrDefault(c => c.Name == document.Currency && c.Filled > 0 && !CurrencyColumns.IsCurrency(c))
+            is { Name: var codes })
         {
             suggestion = suggestion.With("currency", $"'{codes}' is read as each line's currency: " + Wording.Of(
                 cli: "give --asset for each of its codes. "
@@ -174,7 +172,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     {
         var transaction = document.Transaction;
         var fees = (transaction.Extras ?? []).Append(transaction.Fee).SelectMany(fee => fee?.Columns() ?? []);
-        string?[] used = [transaction.Amount.Column, transaction.Amount.In, transaction.Amount.Out, transaction.Balance, .. fees];
+        string?[] used = [.. transaction.Amount.Columns(), transaction.Balance, .. fees];
 
         // A net amount includes whatever the other columns will have.
         var hasNet = transaction.Fee?.Net is not null || new ColumnName(transaction.Amount.Column ?? "").Is(ColumnRole.Net);
@@ -184,28 +182,12 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         return [.. columns.All.Where(c => !used.Contains(c.Name) && IsUnrelated(c)).Select(c => c.Name).Union(document.Unrelated ?? [])];
     }
 
-    private OpenQuestion? ZoneQuestion()
-    {
-        var known = Zones();
-        var zone = columns.Table.Sample.Select(row => WrittenDate.Of(columns.Date.In(row)))
-            .FirstOrDefault(date => date.HasDoubtfulZone && known?.ContainsKey(date.Zone) != true)?.Zone;
-        return zone is null ? null : new OpenQuestion(
-            $"Which time zone is {zone} in '{columns.Date.Name}', in the form {zone}=+05:30?"
-                + Wording.Of(cli: " Give it with --zone.", form: ""),
-            [new(AnswerOption.Zone.Name, null, null)]);
-    }
-
-    private Dictionary<string, string>? Zones() => answers.AllOf(AnswerOption.Zone) is [_, ..] given
-        ? given.Select(text => text.Split('=')).DistinctBy(zone => zone[0]).ToDictionary(zone => zone[0], zone => zone[1])
-        : null;
-
     // In a currency without decimals, a mark can only separate thousands, and there is only one unit.
     private static bool IsScaleClear(MapDocument2 document) =>
         document.Transaction.Amount.Decimal is not null
         || document.Assets.All(text => Asset.TryParse(text, out var asset) && asset.Scale == 0);
 
-    private ColumnStudy[] ColumnsOf(AmountDocument2 amount) =>
-        [.. columns.All.Where(c => c.Name == amount.Column || c.Name == amount.In || c.Name == amount.Out)];
+    private ColumnStudy[] ColumnsOf(AmountDocument2 amount) => [.. columns.All.IntersectBy(amount.Columns(), c => c.Name)];
 
     private bool MayBeInMinorUnits(MapDocument2 document)
     {
@@ -244,30 +226,18 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
             : null;
     }
 
-    private OpenQuestion DateQuestion(ColumnStudy date)
-    {
-        var first = columns.Table.Sample.FirstOrDefault(row => date.Dates.FormatOf("dmy")!.TryParse(date.In(row), out _));
-        OpenReading Way(string order) => new(
-            AnswerOption.Dates.Name, order,
-            first is not null && date.Dates.FormatOf(order)!.TryParse(date.In(first), out var day)
-                ? $"line {first.Number.Grouped()} is dated {day.ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}"
-                : null);
-        return OpenQuestion.Choosing($"Does the day or the month come first in '{date.Name}'?", [Way("dmy"), Way("mdy")]);
-    }
-
     private Draft Statement(AmountSource source)
     {
         var amounts = new AmountDoubts(columns, source, answers);
         var lines = new LineDoubts(columns, _account);
         var id = columns.IdOf(file.Format);
         var document = Common(source, amounts.Document(Written(source)), id, [amounts.Direction, id], out var perCurrency);
-        var (first, last) = columns.Date.Dates.SpanOf(_order);
         string All(string name) => perCurrency.Length == 0 ? name : name + ":*";
         document = document with
         {
             File = file with
             {
-                Order = first > last ? FileFormatDocument.NewestFirst : FileFormatDocument.OldestFirst,
+                Order = columns.Dates.IsNewestFirst == true ? FileFormatDocument.NewestFirst : FileFormatDocument.OldestFirst,
 
                 // Without decimals, the extra cell may come from a decimal comma that is not in quotes.
                 JoinExtraCells = columns.Table.HasExtraCells && source.Columns.Any(c => c.HasDecimals),
@@ -292,14 +262,16 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
     private MapDocument2 Common(AmountSource source, AmountDocument2 amount, ColumnStudy? id, ColumnStudy?[] used, out string perCurrency)
     {
         var date = columns.Date;
-        var currency = columns.Currency.Of(source);
-        var assets = AssetsOf(source, currency);
+        var currencies = columns.Currency.Of(source);
+        var currency = currencies.FirstOrDefault();
+        var assets = columns.Currency.AssetsOf(source, currencies);
+        amount = currencies is [_, var ofOut] ? amount with { Currencies = new() { [source.Out!.Name] = ofOut.Name } } : amount;
         perCurrency = assets.Length > 1 ? $":{{{currency!.Name}}}" : "";
 
         // A column that only --asset identifies still describes the line, so that the answer does not change the line's texts.
-        var evident = currency is not null && CurrencyColumns.IsCurrency(currency) ? currency : null;
+        var evident = currencies.Where(CurrencyColumns.IsCurrency);
         var described = columns.All
-            .Except([date, evident, columns.Balance, .. columns.Statuses, .. source.Columns, .. used]).OfType<ColumnStudy>()
+            .Except([date, .. evident, columns.Balance, .. columns.Statuses, .. source.Columns, .. used]).OfType<ColumnStudy>()
             .Where(c => (c.Filled > 0 || c.Says.Is(ColumnRole.Text)) && !c.IsRowNumber)
             .Where(c => !c.Name.AsSpan().ContainsAny('{', '}') && c.Name != "#")
             .Take(MaxMetadata).ToArray();
@@ -312,7 +284,7 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         var dates = columns.All.Where(
             c => c.IsDate && (c == date || c.Dates.Count >= c.Filled || c.Says.Is(ColumnRole.Date) || c.Says.Is(ColumnRole.ValueDate)));
         return new MapDocument2(
-            2, file, assets, currency?.Name, dates.ToDictionary(c => c.Name, DateOf),
+            2, file, assets, currency?.Name, dates.ToDictionary(c => c.Name, columns.Dates.DocumentOf),
             new TransactionDocument2(
                 $"{_account}:{{{id?.Name ?? LineId.Digest}}}", _account, amount,
                 Texts: [.. StatementColumns.TextsAmong(described).Select(c => c.Name).Distinct()],
@@ -320,30 +292,6 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
                 Metadata: described.ToDictionary(KeyOf, c => $"{{{c.Name}}}")),
             null, null, ignored, [], null);
     }
-
-    // Answers are added to the currencies that the column has, unless one of them is a currency of ISO 4217.
-    private string[] AssetsOf(AmountSource source, ColumnStudy? currency)
-    {
-        var words = currency is null ? null : columns.Currency.ValuesOf(currency);
-        var found = words?.Select(Currencies.OnlyOneOf)
-            ?? source.Columns.Append(columns.Balance).OfType<ColumnStudy>()
-                .SelectMany(c => c.Currencies.Select(Currencies.OnlyOneOf).Concat(c.Says.Words.Select(Currencies.AssetOf)));
-        string[] assets = [.. found.OfType<Asset>().Distinct().Select(asset => asset.Value).Order(StringComparer.Ordinal)];
-        if (answers.Assets is [var first, ..] given)
-        {
-            var kept = given.Any(asset => Currencies.AssetOf(Currencies.CodeOf(asset)) is not null) ? [] : assets;
-            return currency is null ? [first.Value] : [.. kept, .. given.Select(asset => asset.Value)];
-        }
-
-        return assets.Length == 1 || (assets.Length > 1 && currency is not null) ? assets : [MapVersion2.Open];
-    }
-
-    private DateDocument DateOf(ColumnStudy column) => column.Dates.FormatOf(_order) switch
-    {
-        null => new DateDocument(MapVersion2.Open),
-        var format when format.Format.Contains("yyyy", StringComparison.Ordinal) => new DateDocument(format.Format, Zones: Zones()),
-        var format => new DateDocument(format.Format, format.TwoDigitYearsFrom, Zones()),
-    };
 
     private AmountDocument2 Written(AmountSource source)
     {

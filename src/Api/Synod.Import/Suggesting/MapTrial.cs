@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Text.Json;
 
 namespace Synod.Import;
 
@@ -11,17 +12,28 @@ internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>
 
     private const int Patience = 20;
 
+    /// <summary>True if the file has balances that are known as such.</summary>
+    public bool HasBalances => columns.Balance is not null || Table.HasSum;
+
     private StudiedTable Table => columns.Table;
 
     /// <summary>Maps the rows.</summary>
     public IAsyncEnumerable<MappedRow> ReadAsync(MapDocument2 document) => ReadAsync(document, Table.Sample);
 
     /// <summary>The doubts about lines that may state a balance. Lines of camt and MT940 never do.</summary>
-    public async Task<IEnumerable<Doubt>> BalanceRowsAsync(MapDocument2 document) => document.File!.Format is "camt.053" or "mt940"
-        ? []
-        : BalanceRows.Among(
-            await ReadAsync(document, [.. Table.Sample.Append(Table.Last).OfType<TableRow>().Distinct()]).ToArrayAsync(cancellationToken),
+    public async Task<IEnumerable<Doubt>> BalanceRowsAsync(MapDocument2 document)
+    {
+        if (document.File!.Format is "camt.053" or "mt940")
+        {
+            return [];
+        }
+
+        TableRow[] rows = [.. Table.Sample.Append(Table.Last).OfType<TableRow>().Distinct()];
+        var summaries = BalanceRows.Among(
+            await ReadAsync(document, rows).ToArrayAsync(cancellationToken),
             [.. Table.Columns.Where(column => document.Transaction.Texts!.Contains(column.Name))]);
+        return document.Transaction.Balance is null ? summaries : summaries.Concat(await FirstRowsAsync(document, rows));
+    }
 
     /// <summary>
     /// How well the file's balances and the net change bear out a mapping: 0 if there are none, or <see cref="Refuted"/>. A few gaps
@@ -39,6 +51,19 @@ internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>
     /// <summary>True if more rows bring money in than take it out.</summary>
     public async Task<bool> IsMostlyIncomingAsync(MapDocument2 document) =>
         await ReadAsync(document).Select(row => row.Change.Sign).SumAsync(cancellationToken) > 0;
+
+    /// <summary>True if the mapping refuses more rows than it books.</summary>
+    public async ValueTask<bool> IsMostlyRefusedAsync(MapDocument2 document) => await ReadAsync(document)
+        .Where(row => !row.IsIgnored).Select(row => row.Transaction is null ? 1 : -1).SumAsync(cancellationToken) > 0;
+
+    // The answer to this doubt also becomes a condition of 'ignore', which would hide the row. So the rows are read without conditions.
+    private async Task<IEnumerable<Doubt>> FirstRowsAsync(MapDocument2 document, TableRow[] rows)
+    {
+        document = document with { Ignore = [.. document.Ignore!.Where(item => item.ValueKind == JsonValueKind.String)] };
+        await using var file = Open(document, rows);
+        var check = await file.CheckAsync(Table.Titles, Patience);
+        return new CarriedBalance(columns, document, await ReadAsync(document, rows).ToArrayAsync(cancellationToken)).Find(check.Coverage);
+    }
 
     // People give a card's debt with either sign, so the figure does not say what a positive amount means.
     private async Task<bool> FitsNetChangeAsync(MapDocument2 document)
@@ -78,11 +103,14 @@ internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>
     private MappedFile Open(MapDocument2 document, IReadOnlyList<TableRow> rows)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var isOpen = document.Assets[0] == MapVersion2.Open;
+        if (document.Assets[0] == MapVersion2.Open)
+        {
+            var single = MapChanges.Amount(amount => amount with { Currencies = null });
+            document = single(document) with { Assets = [StandIn()], Currency = null };
+        }
+
         var known = document with
         {
-            Assets = isOpen ? [StandIn()] : document.Assets,
-            Currency = isOpen ? null : document.Currency,
             Dates = document.Dates!.ToDictionary(d => d.Key, d => d.Value.Format == MapVersion2.Open ? FormatOf(d.Key) : d.Value),
         };
         return MappedFile.Of(MapVersion2.Read(known), Table.Header, rows);
@@ -92,5 +120,5 @@ internal sealed class MapTrial(StatementColumns columns, Func<Asset, BigInteger>
     private string StandIn() => Table.Columns.SelectMany(c => c.Currencies).Select(Currencies.AnyOf).FirstOrDefault()?.Value
         ?? $"XXX/{(Table.Columns.Any(c => c.HasThreeDecimals) ? 3 : 2)}";
 
-    private DateDocument FormatOf(string column) => new(Table.Columns.Single(c => c.Name == column).Dates.FormatOf("dmy")!.Format);
+    private DateDocument FormatOf(string column) => new(Table.Columns.Single(c => c.Name == column).Dates.Readings[0].Format);
 }

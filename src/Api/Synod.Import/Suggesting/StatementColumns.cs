@@ -13,12 +13,15 @@ internal sealed class StatementColumns
     {
         Table = table;
         IsOfStatementFormat = isOfStatementFormat;
-        Date = Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsOtherDay).FirstOrDefault()
+        var given = answers.Of(AnswerOption.DateColumn) is { } name ? FindDate(name) : null;
+        Date = given
+            ?? Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsOtherDay).FirstOrDefault()
             ?? All.FirstOrDefault(c => c.IsDate)
             ?? throw Lacks("date", UnknownDate());
+        Dates = new DateColumns(table, answers, Date, isGiven: given is not null || isOfStatementFormat);
         Balance = Named(ColumnRole.Balance).FirstOrDefault(c => c.IsNumber && c.Says.IsBalanceAfter);
         Statuses = [.. All.Where(IsStatus)];
-        Currency = new CurrencyColumns(table, answers);
+        Currency = new CurrencyColumns(table, answers, Balance, isOfStatementFormat);
     }
 
     public StudiedTable Table { get; }
@@ -29,6 +32,8 @@ internal sealed class StatementColumns
 
     /// <summary>The day on which lines were booked.</summary>
     public ColumnStudy Date { get; }
+
+    public DateColumns Dates { get; }
 
     public ColumnStudy? Balance { get; }
 
@@ -67,9 +72,14 @@ internal sealed class StatementColumns
         ];
     }
 
-    // Names decide, and not the order of the lines: ids depend on the date, so two downloads must agree on its column.
+    // Among columns that agree, names decide: ids depend on the date, so two downloads must agree on its column.
     private static bool IsOtherDay(ColumnStudy column) =>
         column.Says.IsWholly(ColumnRole.ValueDate) || column.Says.Words.Any(word => word is "started" or "initiated");
+
+    private ColumnStudy FindDate(string name) =>
+        TableColumns.Find(Table.Header, [name], out _).TryGetValue(name, out var at) && All[at].IsDate
+            ? All[at]
+            : throw Lacks(Wording.Of(cli: $"date '{name}' of --date-column", form: $"date '{name}'"), "");
 
     private string UnknownDate()
     {

@@ -63,7 +63,7 @@ internal sealed class StudiedTable
                 continue;
             }
 
-            var summary = SummaryWords.Of(row.Fields);
+            var summary = SummaryWords.Of((isAbove ? TitleRow.Split(row) : row).Fields);
             if (summary != Summary.None && (!table._summaries.ContainsKey(summary) || summary == Summary.Closing))
             {
                 table._summaries[summary] = row;

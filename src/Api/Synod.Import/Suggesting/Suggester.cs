@@ -5,6 +5,12 @@ namespace Synod.Import;
 /// <summary>
 /// Reads a file that no mapping describes, and finds the mapping: formats from all lines, and how columns belong together from the first.
 /// </summary>
+/// <remarks>
+/// Each assumption of the mapping is proved by the file, given by the user, or asked (docs/guides/import.md, "What a new mapping assumes").
+/// Balances prove only the amounts and their direction, which <see cref="Inquiry"/> settles. <see cref="DateColumns"/>,
+/// <see cref="CurrencyColumns"/> and <see cref="CarriedBalance"/> settle the dates, the currency and the first row, and
+/// <see cref="BalanceCheck"/> checks the file's end.
+/// </remarks>
 internal static class Suggester
 {
     /// <summary>Finds a mapping.</summary>

@@ -59,8 +59,10 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
             ? [faults]
             : [faults, new UnusedColumns(map, transfers, header), kinds, new UnreadDirections(map, transfers, header)];
         var lines = new Dictionary<AccountId, long>();
+        MappedRow? first = null;
         while (await file.ReadAsync() is { } row)
         {
+            first ??= row;
             Array.ForEach(audits, audit => audit.Take(row));
             if (row.Transaction is not null)
             {
@@ -70,6 +72,11 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
 
         var isProved = lines.Count > 0 && lines.All(account => coverage.DoubtOf(account.Key, account.Value) is null);
         var findings = isProved ? kinds?.Unchecked ?? [] : audits.SelectMany(audit => audit.Findings);
+
+        if (map.CarriesBalance && first is not null && coverage.MayCarryBalance(first))
+        {
+            findings = findings.Prepend(Finding.OfCarriedBalance(first));
+        }
 
         // The statements of two accounts each fit their own balances.
         return findings.Append(faults.MergedAccounts).OfType<Finding>().DistinctBy(finding => finding.Answers[0]);

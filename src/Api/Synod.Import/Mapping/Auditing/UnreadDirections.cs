@@ -16,6 +16,7 @@ internal sealed class UnreadDirections : ILineAudit
 
     // The incoming lines less the outgoing ones, without those that are called refunds.
     private long _incomingLead;
+    private bool _isCreditNormal;
 
     public UnreadDirections(ImportMap map, StatementTransfers transfers, IReadOnlyList<string> header)
     {
@@ -35,13 +36,14 @@ internal sealed class UnreadDirections : ILineAudit
 
     public void Take(MappedRow row)
     {
-        // The money of a card's account comes in as a debit too, although that account may be credit-normal.
         var booked = row.Withdrawn ?? row;
-        var sign = booked.Transaction?.Transfers.DebitOf(booked.Account).Sign ?? 0;
+        var sign = booked.Change.Sign;
         if (sign == 0)
         {
             return;
         }
+
+        _isCreditNormal |= booked.Transaction!.Transfers.DebitOf(booked.Account).Sign != sign;
 
         // A status decides whether a line is left out, and the other columns matter only if it is not.
         var isLeftOut = row.Withdrawn is not null;
@@ -82,10 +84,14 @@ internal sealed class UnreadDirections : ILineAudit
     private IEnumerable<Mark> FindContradictions()
     {
         var words = _marks.Values.ToLookup(mark => mark.Column, mark => mark.Word);
-        return _marks.Values.Where(mark => Contradicts(mark, [.. words[mark.Column]]));
+        Mark[] Find(bool isDebt) => [.. _marks.Values.Where(mark => Contradicts(mark, [.. words[mark.Column]], isDebt))];
+
+        // A credit-normal account is a customer's wallet, which a deposit raises, or a card's debt, which a purchase raises. All words of
+        // the file must fit the same one.
+        return _isCreditNormal && Find(isDebt: true) is [] ? [] : Find(isDebt: false);
     }
 
-    private bool Contradicts(Mark mark, string[] wordsOfColumn)
+    private bool Contradicts(Mark mark, string[] wordsOfColumn, bool isDebt)
     {
         // A refund comes in for a buyer and leaves for a seller, so it goes the other way than most lines.
         var lead = mark.IsIncoming ? _incomingLead : -_incomingLead;
@@ -99,7 +105,7 @@ internal sealed class UnreadDirections : ILineAudit
             return lead > 0;
         }
 
-        return DirectionWords.MeansIncoming(mark.Word, wordsOfColumn) != mark.IsIncoming;
+        return DirectionWords.MeansIncoming(mark.Word, wordsOfColumn) != (isDebt ? !mark.IsIncoming : mark.IsIncoming);
     }
 
     /// <summary>A word of direction in a line.</summary>
