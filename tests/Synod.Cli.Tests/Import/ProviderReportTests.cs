@@ -17,7 +17,7 @@ public sealed class ProviderReportTests
     [InlineData("Date,amount_cents" + Whole, "--units major", "bank 249800 in 2")]
     [InlineData("Date,Amount" + Whole + "2025-11-15,\"1,000\"\n", "--units minor", "bank 3498 in 3")]
     [InlineData("Date,Amount" + Whole + "2025-11-15,20.00\n", "--units minor", "bank 2498 in 2, refused 4")]
-    [InlineData("Date,Gross,Fee,Net,Balance\n2025-11-13,1999,58,1941,1941\n2025-11-14,499,14,485,2426\n", "--units minor",
+    [InlineData("Date,Gross,Fee,Net,Balance\n2025-11-13,1999,58,1941,2941\n2025-11-14,499,14,485,3426\n", "--units minor",
         "bank 2426, fees 72 in 2")]
     public async Task Minor_units_are_named_by_the_column_or_by_an_answer(string file, string answers, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Dollars} {answers}"));

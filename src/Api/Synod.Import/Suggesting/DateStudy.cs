@@ -18,9 +18,9 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
         "yyyy-MM-dd", "yyyy/M/d", "yyyy.M.d", "yyyyMMdd", "d/M/yyyy", "M/d/yyyy", "d-M-yyyy", "M-d-yyyy", "d.M.yyyy", "d.M.yyyy.",
         "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy", "d MMM yy",
         "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "yy/M/d", "yy-M-d", "yy.M.d", "ddMMyyyy", "MMddyyyy", "ddMMyy", "MMddyy",
-        "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日",
-        "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy", "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy",
-        "yyyy:M:d", "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd", "d. MMM yyyy",
+        "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日", "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy",
+        "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy", "yyyy:M:d", "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd",
+        "d. MMM yyyy",
     ];
 
     private static readonly string[] Times =
