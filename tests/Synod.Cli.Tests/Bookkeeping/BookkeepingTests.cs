@@ -166,6 +166,7 @@ public sealed partial class BookkeepingTests(Bookkeeper books) : IClassFixture<B
         const string file = "Date,Text,Amount,Balance\n2025-03-02,opening,100.00,100.00\n2025-03-18,B-51,7.00,107.00\n"
             + "2025-04-20,Closing balance,,148.00\n";
         await PayAroundMarchAsync(file, opened: "2025-03-02");
+        await books.SuggestAsync("bank", file, "--positive in --booked opening");
 
         await books.RunAsync("reconcile --accept amount", "bank", file, 0, "bank on 2025-03-18 107.00", "0 open postings");
     }

@@ -5,7 +5,7 @@ public sealed class ConfirmationTests(Bookkeeper books) : IClassFixture<Bookkeep
 {
     private const string Plain = "Date,Type,Text,Amount\n2025-03-02,Card,Tea,-4.00\n2025-03-03,Card,Bus,-2.00\n2025-03-04,Wage,Pay,70.00\n";
     private const string Proved =
-        "Opening balance,0.00\nDate,Text,Amount,Balance\n2025-03-02,Tea,-4.00,-4.00\n2025-03-03,Pay,68.00,64.00\n";
+        "Date,Text,Amount,Balance\n2025-03-02,Tea,-4.00,-4.00\n2025-03-03,Tea,-2.00,-6.00\n2025-03-04,Pay,70.00,64.00\n";
 
     private readonly Scratch _directory = new();
 

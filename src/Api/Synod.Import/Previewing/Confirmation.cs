@@ -42,34 +42,39 @@ internal sealed class Confirmation
     }
 
     /// <summary>The question, once all lines are taken.</summary>
-    public OpenQuestion Ask(ImportTally tally, FileTotals totals) =>
-        !totals.Accounts.Any() && tally.Shown is [var first, ..] ? AskForColumn(first) : AskForYes(tally, totals);
+    public OpenQuestion Ask(ImportTally tally, FileTotals totals)
+    {
+        var question = !totals.Accounts.Any() && tally.Shown is [var first, ..] ? AskForColumn(first) : AskForYes(totals);
+        return question with
+        {
+            Summary =
+            [
+                .. _kinds.Take(2 * MaxKinds).Select(kind => Describe(kind.Key.Account, kind.Key.Kind, kind.Value)),
+                .. tally.IgnoredByReason.Select(left => $"left out: {left.Lines.Grouped()} because {left.Reason}"),
+                .. tally.Refused > 0 ? [$"refused: {tally.Refused.Grouped()}"] : Array.Empty<string>(),
+                .. _map.Unrelated is [_, ..] columns
+                    ? [$"columns that are not booked: {string.Join(", ", columns)}"]
+                    : Array.Empty<string>(),
+                .. totals.Accounts.Take(MaxKinds).Select(total => $"net change of {total.Account}: {total.Money(total.Change)}"),
+                .. _coverage.UnreachedFigure is { } figure
+                    ? [$"the lines do not end at the {figure}: the file may be cut off"]
+                    : Array.Empty<string>(),
+            ],
+        };
+    }
 
     private static OpenQuestion AskForColumn(RefusedLine first) => new(
         $"This new mapping refuses every line, such as line {first.Line.Grouped()} ({first.Detail.TrimEnd('.')}). "
         + "Which column is the amount?" + Wording.Of(cli: " Give it to --suggest with --amount COLUMN, or correct the mapping.", form: ""),
         [new(AnswerOption.Amount.Name, null, null)]);
 
-    private OpenQuestion AskForYes(ImportTally tally, FileTotals totals) => new(
+    private static OpenQuestion AskForYes(FileTotals totals) => new(
         "Nothing proves this new mapping. Is this what the file should book?"
         + Wording.Of(cli: $" Give the bank's figure with {FiguresFor(totals)}, or say --yes.", form: ""),
         [
             new(Yes.Name, "true", "book it as shown"),
             new((totals.RefusedByLedger > 0 ? ControlTotals.NetChange : ControlTotals.ClosingBalance).Name, null, null),
-        ])
-    {
-        Summary =
-        [
-            .. _kinds.Take(2 * MaxKinds).Select(kind => Describe(kind.Key.Account, kind.Key.Kind, kind.Value)),
-            .. tally.IgnoredByReason.Select(left => $"left out: {left.Lines.Grouped()} because {left.Reason}"),
-            .. tally.Refused > 0 ? [$"refused: {tally.Refused.Grouped()}"] : Array.Empty<string>(),
-            .. _map.Unrelated is [_, ..] columns ? [$"columns that are not booked: {string.Join(", ", columns)}"] : Array.Empty<string>(),
-            .. totals.Accounts.Take(MaxKinds).Select(total => $"net change of {total.Account}: {total.Money(total.Change)}"),
-            .. _coverage.UnreachedFigure is { } figure
-                ? [$"the lines do not end at the {figure}: the file may be cut off"]
-                : Array.Empty<string>(),
-        ],
-    };
+        ]);
 
     private static string FiguresFor(FileTotals totals) =>
         totals.RefusedByLedger > 0 ? "--net-change AMOUNT" : "--closing-balance AMOUNT or --net-change AMOUNT";
