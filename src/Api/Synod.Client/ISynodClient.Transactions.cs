@@ -309,6 +309,7 @@ public partial interface ISynodClient
     /// <exception cref="SynodProblemException">
     /// <para><see cref="ProblemCodes.MetadataChanged"/>: the metadata is not at the given revision.</para>
     /// <para><see cref="ProblemCodes.LimitReached"/>: it would be too large, or was changed too often.</para>
+    /// <para><see cref="ProblemCodes.PeriodClosed"/>: it would gain or lose <c>year-end=true</c> in closed books.</para>
     /// <para><see cref="ProblemCodes.TransactionNotFound"/>: there is no such transaction.</para>
     /// </exception>
     /// <exception cref="SynodOutcomeUnknownException">The metadata may have been changed. Call again with the same change.</exception>

@@ -146,6 +146,7 @@ public partial interface ISynodClient
     Task<ChartDetails> ReadChartAsync(LedgerName ledger, CancellationToken cancellationToken = default);
 
     /// <summary>Permanently erases all versions of the metadata of an account or a transaction. It is safe to retry.</summary>
+    /// <remarks>A year-end entry keeps the pair <c>year-end=true</c>, so that reports stay the same.</remarks>
     /// <param name="owner">The account or the transaction.</param>
     /// <returns>
     /// The extent of the erasure. If it has <see cref="ErasureDetails.MissingAcceptors"/>, call again when they are back.

@@ -12,10 +12,6 @@ internal sealed class YearEndEntries
     // The most ids of one query.
     private const int MaxIds = 100;
 
-    private static readonly Metadata Mark = Metadata.TryCreate([new("year-end", "true")], out var mark, out var problem)
-        ? mark
-        : throw new InvalidOperationException(problem);
-
     // The oldest date first.
     private readonly List<(TransactionId Id, Transfer Transfer, Asset Asset)> _posted = [];
 
@@ -69,7 +65,7 @@ internal sealed class YearEndEntries
         ISynodClient client, LedgerName ledger, CancellationToken cancellationToken)
     {
         var all = new Dictionary<TransactionId, TransactionDetails>();
-        var queries = new Queue<TransactionQuery>([new TransactionQuery { Metadata = Mark }]);
+        var queries = new Queue<TransactionQuery>([new TransactionQuery { Metadata = YearEndMark.Alone }]);
         while (queries.TryDequeue(out var query))
         {
             var reversals = new List<TransactionId>();

@@ -106,7 +106,8 @@ internal sealed class MirrorBatch
         }
     }
 
-    private static string? ToJson(Metadata? metadata)
+    /// <summary>The text of a column of metadata.</summary>
+    public static string? ToJson(Metadata? metadata)
     {
         if (metadata is null)
         {
@@ -131,6 +132,9 @@ internal sealed class MirrorBatch
 /// <param name="Erased">The erasure, as the chain records it.</param>
 internal sealed record MirroredErasure(int Shard, MetadataErased Erased)
 {
+    // The ledger keeps a version that has only the mark of a year-end entry. It writes that version before the record.
+    private static readonly string? Kept = MirrorBatch.ToJson(YearEndMark.Alone);
+
     // An account's metadata may be replaced between the listing of its entries and this record. The ledger keeps that version. A
     // transaction's versions copy each other's pairs, so the ledger erases a later one too.
     private ulong Newest => Erased.Entries.Max();
@@ -141,7 +145,8 @@ internal sealed record MirroredErasure(int Shard, MetadataErased Erased)
     public string SqlFor(LedgerName ledger) => Erased.Owner.Account is { } account
         ? $"update accounts set metadata = null where ledger = '{ledger}' and id = '{account}' "
             + $"and coalesce(metadata_position, 0) <= {Newest}"
-        : $"update transactions set metadata = null where ledger = '{ledger}' and +shard = {Shard} and id = '{Erased.Owner.Transaction}'";
+        : $"update transactions set metadata = null where ledger = '{ledger}' and +shard = {Shard} and id = '{Erased.Owner.Transaction}' "
+            + $"and metadata <> '{Kept}'";
 
     /// <summary>Erases the metadata from the rows that are in its batch already. Metadata that comes later is new, and stays.</summary>
     public void EraseIn(MirrorBatch batch)
@@ -149,8 +154,14 @@ internal sealed record MirroredErasure(int Shard, MetadataErased Erased)
         if (Erased.Owner.Account is not { } account)
         {
             var id = Erased.Owner.Transaction!.Value;
-            Replace(batch.Transactions, row => row.Shard == Shard && row.Entry.Id == id, row => row with { Metadata = null });
-            batch.Marks.Remove((Shard, id));
+            Replace(
+                batch.Transactions, row => row.Shard == Shard && row.Entry.Id == id && row.Metadata != Kept,
+                row => row with { Metadata = null });
+            if (batch.Marks.TryGetValue((Shard, id), out var mark) && mark.Metadata != Kept)
+            {
+                batch.Marks[(Shard, id)] = mark with { Metadata = null };
+            }
+
             return;
         }
 

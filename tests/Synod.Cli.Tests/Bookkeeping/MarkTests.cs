@@ -72,12 +72,55 @@ public sealed class MarkTests : IDisposable
 
         Assert.Equal("t-1|posted||", (await MirroredTables.ReadAsync(mirror, Rows))[^1]);
         Assert.DoesNotContain([server.Data, backup, copy], Has);
-
-        // A running server holds locks on these files, which have no entries.
-        static bool Has(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
-            .Where(file => Path.GetExtension(file) is not (".lock" or ".db-shm"))
-            .Any(file => LiveFile.Read(file).AsSpan().IndexOf("Lovelace"u8) >= 0);
     }
+
+    [Fact]
+    public async Task A_closed_year_keeps_its_report_through_updates_and_erasures_also_in_mirrors_and_backups()
+    {
+        const string Report = "report --period 2024 --income sales";
+        const string Rows = "select id, metadata from transactions where metadata is not null order by id";
+        var (backup, copy, mirror, newMirror) = (_directory["backup"], _directory["copy"], _directory["bank.db"], _directory["new.db"]);
+        await using var server = await RunningServer.StartAsync(_directory.Data);
+        await server.OpenBankAsync();
+        await RunAllAsync(
+            "account open sales --asset USD/2", "account open kept --asset USD/2",
+            "transfer --id sale --debit cash --credit sales --amount 10.00 --effective 2024-12-01 --metadata buyer=Lovelace",
+            "transfer --id end --debit sales --credit kept --amount 6.00 --effective 2024-12-31 --metadata year-end=true by=Lovelace",
+            "transfer --id rest --debit sales --credit kept --amount 4.00 --effective 2024-12-31 --metadata year-end=true",
+            "transfer --id other --debit cash --credit kept --amount 1.00 --metadata year-end=true",
+            "ledger close bank --before 2025", $"mirror --once --to {mirror}");
+        var final = (await RunAsync(server, Report)).Out;
+
+        var refused = await server.RunAsync("transaction mark sale --metadata year-end=true");
+        await RunAllAsync(
+            "transaction mark other --remove year-end --metadata by=Lovelace",
+            "erase transaction sale", "erase transaction end", "erase transaction rest", "erase transaction other",
+            $"mirror --once --to {mirror}", $"mirror --once --to {newMirror}",
+            $"backup --data {server.Data} -o {backup} --key-kept-elsewhere", $"restore {backup} --data {copy}", $"audit {copy}");
+
+        Assert.Equal(ExitCode.Refused, refused.Code);
+        Assert.Matches("total income +10.00", final);
+        Assert.Equal(final, (await RunAsync(server, Report)).Out);
+        string[] marked = ["""end|{"year-end":"true"}""", """rest|{"year-end":"true"}"""];
+        Assert.Equal(marked, await MirroredTables.ReadAsync(mirror, Rows));
+        Assert.Equal(marked, await MirroredTables.ReadAsync(newMirror, Rows));
+        Assert.DoesNotContain([server.Data, backup, copy], Has);
+        await using var restored = await RunningServer.StartCopyAsync(copy);
+        Assert.Equal(final, (await RunAsync(restored, Report)).Out);
+
+        async Task RunAllAsync(params string[] lines)
+        {
+            foreach (var line in lines)
+            {
+                await RunAsync(server, line);
+            }
+        }
+    }
+
+    // A running server holds locks on these files, which have no entries.
+    private static bool Has(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+        .Where(file => Path.GetExtension(file) is not (".lock" or ".db-shm"))
+        .Any(file => LiveFile.Read(file).AsSpan().IndexOf("Lovelace"u8) >= 0);
 
     private static async Task<CliRun> RunAsync(RunningServer server, string line)
     {

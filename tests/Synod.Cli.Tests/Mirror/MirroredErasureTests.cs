@@ -105,15 +105,19 @@ public sealed class MirroredErasureTests : IDisposable
         await server.OpenBankAsync();
         await RunAsync(
             server, "account open bob --asset USD/2 --metadata name=Bob",
-            "transfer --debit cash --credit bob --amount 1 --minor-units --id gift --metadata note=flowers");
+            "transfer --debit cash --credit bob --amount 1 --minor-units --id gift --metadata note=flowers",
+            "transfer --debit cash --credit bob --amount 1 --minor-units --id end --metadata year-end=true");
         string[] mirror = ["mirror", "--once", "--to", postgres.Url];
         Assert.Equal(ExitCode.Ok, (await server.RunAsync(mirror)).Code);
 
-        await RunAsync(server, "erase account bob", "erase transaction gift");
+        await RunAsync(server, "erase account bob", "erase transaction gift", "transaction mark end --metadata by=Ada");
+        await RunAsync(server, "erase transaction end");
         Assert.Equal(ExitCode.Ok, (await server.RunAsync(mirror)).Code);
 
         Assert.Equal(["customers:42"], await postgres.ReadAsync("select id from bank.accounts where metadata is not null"));
-        Assert.Equal(["0"], await postgres.ReadAsync("select count(*) from bank.transactions where metadata is not null"));
+        Assert.Equal(
+            ["""{"year-end": "true"}"""],
+            await postgres.ReadAsync("select metadata::text from bank.transactions where metadata is not null"));
     }
 
     // The mirror may read a block before its metadata is erased, and write it in the same batch as the erasure.
@@ -136,7 +140,7 @@ public sealed class MirroredErasureTests : IDisposable
 
         Assert.Null(batch.Accounts[0].Metadata);
         Assert.Equal(new MirroredChange(changed, 4, null), batch.Changes[ada]);
-        Assert.Empty(batch.Marks);
+        Assert.Null(batch.Marks[(0, gift)].Metadata);
         Assert.Equal([null, "4"], batch.Transactions.Select(row => row.Metadata));
     }
 

@@ -53,6 +53,37 @@ public partial class Scenario
         Assert.Equal("result 1000, earlier 0, unnamed 0 without my:end", report);
     });
 
+    [ContractFact]
+    public Task An_erasure_keeps_the_mark_of_a_year_end_entry_and_no_other_pair() => RunAsync(async bank =>
+    {
+        await bank.PayAsync("my:sale", 1000, Bank.Dated("2024-06-01")).Is(201);
+        await bank.PayAsync("my:end", 1000, YearEnd, "my:ada", "my:bob").Is(201);
+        await MarkAsync(bank, "my:end", """{"by": "Lovelace"}""").Is(200);
+        await bank.UntilAsync("transactions/my:end", end => end["revision"] == "1");
+
+        await bank.DeleteAsync("transactions/my:end/metadata").Is(200);
+
+        await bank.UntilAsync("transactions/my:end/metadata", all => !all.Text.Contains("Lovelace", StringComparison.Ordinal));
+        await bank.UntilAsync("accounts/my:bob", account => account["balance"] == "1000");
+        Assert.Equal("result 1000, earlier 0, unnamed 0 without my:end", await ReportAsync(bank, "2024"));
+        await MarkAsync(bank, "my:end", """{"by": "Lovelace"}""").Refuses("409 metadata-changed");
+    });
+
+    [ContractFact]
+    public Task Closed_books_refuse_to_add_or_remove_the_mark_of_a_year_end_entry() => RunAsync(Feature.Closing, async bank =>
+    {
+        await bank.PayAsync("my:sale", 1000, Bank.Dated("2024-06-01")).Is(201);
+        await bank.PayAsync("my:end", 1000, YearEnd, "my:ada", "my:bob").Is(201);
+        await bank.PutAsync("closed", """{"before": "2025"}""").Is(200);
+
+        await MarkAsync(bank, "my:sale", """{"year-end": "true"}""").Refuses("422 period-closed");
+        await MarkAsync(bank, "my:end", """{"year-end": null}""").Refuses("422 period-closed");
+        await MarkAsync(bank, "my:end", """{"year-end": "true", "checked": "yes"}""").Is(200);
+
+        await bank.UntilAsync("accounts/my:bob", account => account["balance"] == "1000");
+        Assert.Equal("result 1000, earlier 0, unnamed 0 without my:end", await ReportAsync(bank, "2024"));
+    });
+
     private static async Task<string> ReportAsync(Bank bank, string year, Func<Task>? afterSums = null)
     {
         using var http = new HttpClient(new BankReads(bank, afterSums)) { BaseAddress = new Uri("http://localhost") };

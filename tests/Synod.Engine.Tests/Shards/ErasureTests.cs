@@ -8,7 +8,7 @@ using Synod.Storage.Memory;
 namespace Synod.Engine.Tests;
 
 /// <summary>Erased metadata is in no vote any more, and all proofs stay valid.</summary>
-public class ErasureTests
+public partial class ErasureTests
 {
     private static readonly MetadataOwner Ada = new(AccountId.Parse("ada"));
     private static readonly MetadataOwner Gift = new(TransactionId.Parse("gift"));

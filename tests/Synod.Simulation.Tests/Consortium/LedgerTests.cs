@@ -95,6 +95,18 @@ public class LedgerTests
     }
 
     [SimulatedFact]
+    public async Task A_member_s_erasure_keeps_the_mark_of_a_year_end_entry()
+    {
+        await using var all = await Consortium.FoundAsync();
+        await all[1].DoAsync(Pay("bolt:1", "bolt:cash", "cargo:cash") with { Metadata = Pairs(("by", "a secret"), ("year-end", "true")) });
+
+        await all[1].Ledgers.EraseMetadataAsync(Name, new(TransactionId.Parse("bolt:1")), default);
+
+        Assert.Equal(YearEndMark.Alone, await all[1].MetadataAsync("bolt:1"));
+        await all.AuditAsync(all.Nodes);
+    }
+
+    [SimulatedFact]
     public async Task A_restarted_member_hides_the_metadata_of_an_acceptor_that_missed_its_erasure()
     {
         await using var all = await Consortium.FoundAsync();

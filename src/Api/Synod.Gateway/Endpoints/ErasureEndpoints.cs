@@ -22,6 +22,7 @@ internal static class ErasureEndpoints
             Id = "EraseTransactionMetadata",
             Tag = "Transactions",
             Summary = "Permanently erases all versions of a transaction's metadata",
+            Description = "A year-end entry keeps the pair year-end=true, in a version of its own.",
             Problems = [ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.OutcomeUnknown],
         });
     }

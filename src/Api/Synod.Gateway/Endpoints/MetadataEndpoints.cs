@@ -19,12 +19,13 @@ internal static class MetadataEndpoints
             Right = Right.Write,
             Tag = TransactionEndpoints.Tag,
             Summary = "Sets or removes pairs of a transaction's metadata",
-            Description = "Other pairs stay. Each change creates a new version, unless it changes nothing. Closed books do not prevent it.",
+            Description = "Other pairs stay. Each change creates a new version, unless it changes nothing. "
+                + "Closed books prevent only adding or removing year-end=true.",
             Body = ("MetadataChangeRequest", () => ObjectInput.Mark),
             Problems =
             [
                 ProblemType.LedgerNotFound, ProblemType.TransactionNotFound, ProblemType.MetadataChanged, ProblemType.LimitReached,
-                ProblemType.OutcomeUnknown,
+                ProblemType.PeriodClosed, ProblemType.OutcomeUnknown,
             ],
         });
         routes.MapGet("/v1/ledgers/{ledger}/transactions/{id}/metadata", VersionsAsync).Produces<MetadataHistory>().Document(new()

@@ -60,7 +60,7 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
 
             // A concurrent change may have copied the erased pairs into a new entry. So look for new entries, and erase them too.
             var end = owner.Account is { } account ? await RaiseRevisionAsync(account) : ulong.MaxValue;
-            var current = await EntriesOfAsync(owner, CancellationToken.None);
+            var current = await PrepareAsync(owner, CancellationToken.None);
             entries = [.. current!.Where(entry => entry < end).Except(erased)];
         }
 
@@ -216,23 +216,58 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
     }
 
     /// <summary>
-    /// Returns the positions of an account's or transaction's entries that were written with metadata, even if it is erased by now. Returns
-    /// null if there is no such account or transaction.
+    /// Returns the positions of the entries to erase: those that were written with metadata, even if it is erased by now. Returns null if
+    /// there is no such account or transaction. A year-end entry first gets a version with only its mark, which is not among them.
     /// </summary>
-    public async ValueTask<IReadOnlyList<ulong>?> EntriesOfAsync(MetadataOwner owner, CancellationToken cancellationToken)
+    public ValueTask<IReadOnlyList<ulong>?> PrepareAsync(MetadataOwner owner, CancellationToken cancellationToken) =>
+        owner.Transaction is { } transaction
+            ? PrepareAsync(transaction, cancellationToken)
+            : EntriesOfAsync(owner.Account!.Value, cancellationToken);
+
+    // The check of the mark and the result come from one list of versions, so a concurrent update cannot get the mark erased.
+    private async ValueTask<IReadOnlyList<ulong>?> PrepareAsync(TransactionId id, CancellationToken cancellationToken)
     {
-        if (owner.Transaction is { } transaction)
+        while (await _reads.PlaceOfAsync(id, cancellationToken) is { } place)
         {
-            if (await _reads.PlaceOfAsync(transaction, cancellationToken) is not { } place)
+            var versions = await _reads.VersionsOfAsync(place, cancellationToken);
+            var newest = await _reads.MetadataOfAsync(place, cancellationToken);
+            if (YearEndMark.Isolate(id, newest, versions.Count - 1) is not { } change || !CanSubmit(change))
             {
-                return null;
+                return await ErasableAmongAsync(versions, cancellationToken);
             }
 
-            var versions = await _reads.VersionsOfAsync(place, cancellationToken);
-            return await WithMetadataAsync(versions, cancellationToken);
+            await KeepMarkAsync(change, cancellationToken);
         }
 
-        var account = _chain.Read(s => s.TryGetAccount(owner.Account!.Value, out var found) ? found : null);
+        return null;
+    }
+
+    // Where no new version will ever be possible, the mark is erased with the other pairs, since those must go.
+    private bool CanSubmit(ChangeMetadata change) => shard.Role is not ReplicaRole && change.Revision < MetadataChanged.MaxRevision;
+
+    private async ValueTask KeepMarkAsync(ChangeMetadata change, CancellationToken cancellationToken)
+    {
+        var results = await shard.SubmitAsync([change], default, cancellationToken);
+        switch (results[0])
+        {
+            // The caller reads the newest version again.
+            case CommandResult.Done or CommandResult.Refused { Why.Code: RefusalCode.MetadataChanged }:
+                return;
+            case CommandResult.Refused { Why.Code: RefusalCode.LedgerSealed }:
+                throw new RefusedException(new Refusal(
+                    RefusalCode.LedgerSealed,
+                    $"The transaction '{change.Id}' is a year-end entry, and a sealed ledger cannot keep its mark through an erasure. "
+                    + $"Run 'synod ledger undelete {shard.Key.Ledger}' first, or wait for the purge, which erases all metadata."));
+            case CommandResult.Refused { Why: var refusal }:
+                throw new RefusedException(refusal);
+            case CommandResult.Failed { Why: var why }:
+                throw why;
+        }
+    }
+
+    private async ValueTask<IReadOnlyList<ulong>?> EntriesOfAsync(AccountId id, CancellationToken cancellationToken)
+    {
+        var account = _chain.Read(s => s.TryGetAccount(id, out var found) ? found : null);
         if (account is null)
         {
             return null;
@@ -258,12 +293,13 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
         }
     }
 
-    private async ValueTask<IReadOnlyList<ulong>> WithMetadataAsync(IReadOnlyList<ulong> entries, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyList<ulong>> ErasableAmongAsync(IReadOnlyList<ulong> versions, CancellationToken cancellationToken)
     {
         var found = new List<ulong>();
-        foreach (var entry in entries)
+        foreach (var entry in versions)
         {
-            if (MetadataCommitment.In((await _blocks.OfEntryAsync(entry, cancellationToken)).Entry(entry)) is not null)
+            var block = await _blocks.OfEntryAsync(entry, cancellationToken);
+            if (MetadataCommitment.In(block.Entry(entry)) is not null && !YearEndMark.Alone.Equals(block.MetadataOf(entry)))
             {
                 found.Add(entry);
             }
@@ -278,7 +314,7 @@ internal sealed class ShardEraser(LoadedShard shard, ShardParts parts)
         foreach (var entry in entries)
         {
             var block = await _blocks.OfEntryAsync(entry, CancellationToken.None);
-            terms.AddRange(IndexEntries.TermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry));
+            terms.AddRange(IndexEntries.ErasableTermsOf(block.MetadataOf(entry) ?? Metadata.None, block.Entry(entry), entry));
         }
 
         return [.. terms.Distinct()];

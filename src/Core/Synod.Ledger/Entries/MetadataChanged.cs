@@ -1,6 +1,6 @@
 namespace Synod.Ledger;
 
-/// <summary>A transaction got a new version of its metadata. It touches no account, so closed books do not refuse it.</summary>
+/// <summary>A transaction got a new version of its metadata. It touches no account, so it may follow the closing of the books.</summary>
 /// <param name="Timestamp">The timestamp of its block.</param>
 /// <param name="Id">The transaction.</param>
 /// <param name="Creation">Position in the shard's tree of the entry that gave the transaction its id.</param>

@@ -379,6 +379,11 @@ internal readonly ref partial struct CommandDecider(BlockOverlay overlay, Histor
             return Decision.Refused(Refusals.MetadataLimit(change.Id, limit));
         }
 
+        if (YearEndMark.RefusalOf(metadata, known, overlay.Closing) is { } closed)
+        {
+            return Decision.Refused(closed);
+        }
+
         if (revision == MetadataChanged.MaxRevision)
         {
             return Decision.Refused(

@@ -37,7 +37,7 @@ public static class ErasedMetadata
     }
 
     internal static Refusal? RefusalOf(ChangeMetadata change, KnownTransaction known) =>
-        known.NewestMetadata is null && change is { Revision: null, Set.IsEmpty: false }
+        (known.NewestMetadata is null || known.Change?.IsLeftByErasure == true) && change is { Revision: null, Set.IsEmpty: false }
             ? new Refusal(RefusalCode.MetadataChanged, Describe($"transaction '{change.Id}'", known.Change?.Revision ?? 0))
             : null;
 

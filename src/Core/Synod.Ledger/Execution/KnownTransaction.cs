@@ -80,4 +80,8 @@ public sealed record KnownTransaction(
 /// <param name="Index">The position of its entry in the shard's tree.</param>
 /// <param name="Metadata">All of the metadata after it; null if that was erased.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct KnownChange(int Revision, ulong Index, Metadata? Metadata);
+public readonly record struct KnownChange(int Revision, ulong Index, Metadata? Metadata)
+{
+    /// <summary>True if the metadata is only the <see cref="YearEndMark"/>, and the version before it was erased.</summary>
+    public bool IsLeftByErasure { get; init; }
+}

@@ -226,6 +226,11 @@ internal static class Refusals
         $"It would take effect at {date}, and the books are closed before {closedBefore}. Date a correction later, and let its reference "
         + "name what it corrects.");
 
+    public static Refusal YearEndClosed(TransactionId id, Timestamp date, Timestamp closedBefore) => new(
+        RefusalCode.PeriodClosed,
+        $"The transaction '{id}' took effect at {date}, and the books are closed before {closedBefore}. Adding or removing its "
+        + "year-end=true would change a final report. Leave the key 'year-end' out of this update.");
+
     public static Refusal ClosedFurther(Timestamp closedBefore) => new(
         RefusalCode.PeriodClosed, $"The books are closed before {closedBefore} already, and never open again.");
 

@@ -350,6 +350,16 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
         return new AbortedAttempt(((TransactionAborted)block.Entry(entry)).Attempt, entry);
     }
 
+    private async ValueTask<KnownChange> LoadChangeAsync(ulong entry, CancellationToken cancellationToken)
+    {
+        var block = await blocks.OfEntryAsync(entry, cancellationToken);
+        var change = (MetadataChanged)block.Entry(entry);
+        var metadata = block.MetadataOf(entry);
+        var isLeftByErasure = YearEndMark.Alone.Equals(metadata)
+            && (await blocks.OfEntryAsync(change.Before, cancellationToken)).MetadataOf(change.Before) is null;
+        return new KnownChange(change.Revision, entry, metadata) { IsLeftByErasure = isLeftByErasure };
+    }
+
     /// <summary>Loads a transaction from the entries that created, resolved, changed and reversed it.</summary>
     public async ValueTask<KnownTransaction> LoadAsync(TransactionPlace place, CancellationToken cancellationToken)
     {
@@ -367,8 +377,7 @@ internal sealed class EarlierTransactions(ShardKey shard, IShardIndex index, Cho
             creation, place.Creation, block.MetadataOf(place.Creation), resolution, place.Resolution, ReversedBy: null);
         if (place.Changed is { } changed)
         {
-            block = await blocks.OfEntryAsync(changed, cancellationToken);
-            known = known with { Change = new(((MetadataChanged)block.Entry(changed)).Revision, changed, block.MetadataOf(changed)) };
+            known = known with { Change = await LoadChangeAsync(changed, cancellationToken) };
         }
 
         if (place.ReversedBy is { } reversal)

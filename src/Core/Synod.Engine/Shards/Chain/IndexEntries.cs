@@ -74,20 +74,23 @@ internal static class IndexEntries
     }
 
     /// <summary>
-    /// Returns the search terms of an entry's metadata. The terms of every metadata version point to the entry that created the
-    /// transaction. They stay in the index when a later version removes the pair, which is harmless because a search verifies every hit.
-    /// Account metadata has no search terms.
+    /// Returns the search terms that go with the erasure of an entry's metadata. The terms of every metadata version point to the entry
+    /// that created the transaction. They stay in the index when a later version removes the pair, which is harmless because a search
+    /// verifies every hit. Account metadata has no search terms.
     /// </summary>
-    public static IEnumerable<TermFact> TermsOf(Metadata metadata, Entry entry, ulong index) =>
-        TargetOf(entry, index) is { } target ? metadata.Pairs.Select(pair => new TermFact(SearchTerm.Of(pair), target)) : [];
+    public static IEnumerable<TermFact> ErasableTermsOf(Metadata metadata, Entry entry, ulong index) =>
+        TargetOf(entry, index) is { } target
+            ? metadata.Pairs.Except([YearEndMark.Pair]).Select(pair => new TermFact(SearchTerm.Of(pair), target))
+            : [];
 
     /// <summary>
-    /// Returns the search terms of a transaction that do not come from its metadata: its reference and its accounts. When an erasure of the
-    /// metadata is repeated, it keeps these terms in the index, and removes all other terms of the transaction.
+    /// Returns the search terms of a transaction that no erasure removes: its reference, its accounts and a year-end mark. When an erasure
+    /// of the metadata is repeated, it keeps these terms in the index, and removes all other terms of the transaction.
     /// </summary>
     public static SearchTerm[] LastingTermsOf(TransactionEntry transaction) =>
     [
         SearchTerm.Of(transaction.Reference),
+        SearchTerm.Of(YearEndMark.Pair),
         .. transaction.Transfers.SelectMany(transfer => new[] { SearchTerm.Of(transfer.Debit), SearchTerm.Of(transfer.Credit) }),
     ];
 

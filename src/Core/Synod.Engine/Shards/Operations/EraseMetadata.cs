@@ -14,7 +14,7 @@ public sealed record EraseMetadata([Field(1)] MetadataOwner Owner) : ShardOperat
     {
         shard.Role.RequireOwn(Owner);
         await shard.ConfirmByRoleAsync(default, cancellationToken);
-        var entries = await shard.Eraser.EntriesOfAsync(Owner, cancellationToken);
+        var entries = await shard.Eraser.PrepareAsync(Owner, cancellationToken);
         if (entries is null)
         {
             return null;
