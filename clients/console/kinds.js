@@ -18,16 +18,22 @@ const USUAL = [
 ];
 
 /**
+ * The group that an entry of a kind names. An entry is a prefix of ids, or in quotes their whole first part: "sales" has `sales` and
+ * `sales:books`, and not `sales-tax`.
+ * @param {string} entry
+ */
+export const groupOf = entry => /^["“„]([^:]+)["”“]$/.exec(entry)?.[1] ?? entry;
+
+/**
  * A group's sums in one asset, as credits less debits.
  * @typedef {object} GroupSums
  * @property {string} group The first part of the ids.
  * @property {bigint} opening The balance before the period.
  * @property {bigint} change The change in the period.
- * @property {boolean} isUsed False if it has neither an opening balance nor a posting in the period.
  */
 
 /**
- * The prefixes of each kind, as a report's address has them. Later postings change no kind, so a closed period keeps its figures.
+ * The entries of each kind, as a report's address has them. Later postings change no kind, so a closed period keeps its figures.
  * @param {GroupSums[]} all
  */
 export function usualKinds(all) {
@@ -36,11 +42,11 @@ export function usualKinds(all) {
 
     // Income and expenses show the period's change, and the balance sheet shows the balance at its end.
     const amounts = sums.map(({ opening, change }) => kind === 'income' && change !== 0n ? change : opening + change);
-    return { group, kind: amounts.every(one => one >= 0n) ? kind : ifDebit, isUsed: sums.some(one => one.isUsed) };
+    return { group, kind: amounts.every(one => one >= 0n) ? kind : ifDebit };
   });
 
   // The prefix `sales` would take in `sales-tax`.
-  const unassigned = kinds.filter(one => one.isUsed && !one.kind).map(one => one.group);
-  const prefixOf = (/** @type {string} */ group) => unassigned.some(other => other.startsWith(group)) ? `${group}:` : group;
-  return new URLSearchParams(KINDS.flatMap(kind => kinds.filter(one => one.kind === kind).map(one => [kind, prefixOf(one.group)])));
+  const unassigned = kinds.filter(one => !one.kind).map(one => one.group);
+  const entryOf = (/** @type {string} */ group) => unassigned.some(other => other.startsWith(group)) ? `"${group}"` : group;
+  return new URLSearchParams(KINDS.flatMap(kind => kinds.filter(one => one.kind === kind).map(one => [kind, entryOf(one.group)])));
 }

@@ -79,6 +79,25 @@ export const toAccounts = (ledger, prefix, text = prefix, dates = {}) =>
   h('a', { href: withQuery(path(ledger, 'accounts'), { prefix, ...dates }) }, text);
 
 /**
+ * The accounts of one line of sums. An account that has the prefix of a longer line belongs to that one, as `sales-tax` beside `sales`.
+ * @param {string} ledger
+ * @param {string} group
+ * @param {string[]} groups Those of all lines.
+ * @param {Query} dates
+ */
+export function toGroup(ledger, group, groups, dates) {
+  /** @type {string[]} */
+  const except = [];
+  for (const longer of groups.filter(other => other !== group && other.startsWith(group)).sort()) {
+    if (!except.some(prefix => longer.startsWith(prefix))) {
+      except.push(longer);
+    }
+  }
+
+  return toAccounts(ledger, group, group || 'All', { ...dates, except });
+}
+
+/**
  * An account with its name, if it has one.
  * @param {Child} account
  * @param {string | undefined} name

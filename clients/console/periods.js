@@ -1,7 +1,7 @@
 // @ts-check
 // The picker of a period: a month, a quarter, a year, or two dates. Not every browser has a picker for months.
 
-import { choice, field, h, put } from './dom.js';
+import { choice, field, h, InputError, put } from './dom.js';
 import { dayAfter, today } from './format.js';
 
 const CUSTOM = 'custom';
@@ -35,7 +35,12 @@ export function periodPicker({ period, effectiveFrom, effectiveBefore }) {
  * The parameters of the picked period; none for all dates.
  * @param {URLSearchParams} values
  */
-export const pickedPeriod = values => ({
-  period: values.has('year') ? `${values.get('year')}${values.get('part')?.replace('year', '')}` : null,
-  effectiveFrom: values.get('effectiveFrom'), effectiveBefore: values.get('effectiveBefore'),
-});
+export function pickedPeriod(values) {
+  const [effectiveFrom, effectiveBefore] = [values.get('effectiveFrom'), values.get('effectiveBefore')];
+  if (effectiveFrom && effectiveBefore && effectiveBefore <= effectiveFrom) {
+    throw new InputError('‘Before’ must be later than ‘From’, and its day is not included. For a single day, choose the next one.');
+  }
+
+  const period = values.has('year') ? `${values.get('year')}${values.get('part')?.replace('year', '')}` : null;
+  return { period, effectiveFrom, effectiveBefore };
+}

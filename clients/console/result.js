@@ -2,7 +2,7 @@
 // The figures of `synod report` (docs/guides/month-end.md): a period's result, and the balance sheet at its end. A test compares the two.
 
 import { InputError } from './dom.js';
-import { KINDS, usualKinds } from './kinds.js';
+import { groupOf, KINDS, usualKinds } from './kinds.js';
 import { allTransactions } from './lookup.js';
 import { movesOf, netDebits, sum } from './payment.js';
 import { sumsOf } from './trial.js';
@@ -16,7 +16,7 @@ const MOST_IDS = 100;
 /** @typedef {{group: string, amount: bigint}} Line */
 
 /**
- * The prefixes of each kind by the accounts' names, and by their sums in a period without its year-end entries.
+ * The entries of each kind by the accounts' names, and by their sums in a period without its year-end entries.
  * @param {Page} page
  * @param {Query} dates
  */
@@ -24,7 +24,7 @@ export async function readUsualKinds(page, dates) {
   const [{ balances }, entries] = await Promise.all([sumsOf(page, dates, [1]), yearEndEntries(page.ledger.name, dates)]);
   const yearEnd = Map.groupBy(netDebits(entries.flatMap(movesOf)), ({ account, asset }) => `${asset} ${account.split(':')[0]}`);
   return usualKinds(balances.map(one => ({
-    group: one.group, opening: BigInt(one.opening ?? 0), isUsed: isUsed(one),
+    group: one.group, opening: BigInt(one.opening ?? 0),
     change: sum([one.balance, ...yearEnd.get(`${one.asset} ${one.group}`)?.map(({ net }) => net) ?? []]),
   })));
 }
@@ -36,14 +36,17 @@ const isUsed = ({ opening, debits, credits }) => [opening ?? '0', debits, credit
  * A report for each asset.
  * @param {Page} page
  * @param {Query} dates
- * @param {URLSearchParams} chart The prefixes of each kind.
+ * @param {URLSearchParams} chart The entries of each kind.
  */
 export async function readReports(page, dates, chart) {
-  const under = KINDS.flatMap(kind => chart.getAll(kind));
-  const twice = under.find((prefix, i) => under.indexOf(prefix) < i);
+  const assigned = KINDS.flatMap(kind => chart.getAll(kind).map(groupOf));
+  const twice = assigned.find((group, i) => assigned.indexOf(group) < i);
   if (twice !== undefined) {
     throw new InputError(`The prefix ‘${twice}’ appears twice. Assign it to one section.`);
   }
+
+  // The service sums all accounts outside these prefixes by the first part of their ids.
+  const under = KINDS.flatMap(kind => chart.getAll(kind).filter(entry => entry === groupOf(entry)));
 
   // A year-end entry that is posted between the two lists may or may not be in the sums.
   const readYearEnd = () => yearEndEntries(page.ledger.name, dates);
@@ -56,12 +59,13 @@ export async function readReports(page, dates, chart) {
   const yearEnd = Map.groupBy(netDebits(entries.flatMap(movesOf)), ({ account, asset }) =>
     `${asset} ${longestFirst.find(prefix => account.startsWith(prefix)) ?? (query.group ? account.split(':')[0] : '')}`);
   return {
-    unused: under.filter(prefix => !balances.some(one => one.group === prefix)),
+    groups: balances.map(one => one.group),
+    unused: assigned.filter(group => !balances.some(one => one.group === group)),
     reports: [...Map.groupBy(balances, one => one.asset)].map(([asset, groups]) => ({
       asset,
-      unassigned: groups.filter(one => !under.includes(one.group) && isUsed(one)).map(one => one.group),
+      unassigned: groups.filter(one => !assigned.includes(one.group) && isUsed(one)).map(one => one.group),
       yearEnd: entries.filter(one => one.assets?.includes(asset)).map(one => one.id).reverse(),
-      ...sectionsOf(chart, under, groups.map(({ group, opening, balance }) => ({
+      ...sectionsOf(chart, assigned, groups.map(({ group, opening, balance }) => ({
         group, opening: BigInt(opening ?? 0), change: sum([balance, ...yearEnd.get(`${asset} ${group}`)?.map(one => one.net) ?? []]),
       }))),
     })),
@@ -98,15 +102,15 @@ export const totalOf = lines => sum(lines.map(line => line.amount));
 /**
  * Amounts are positive on their section's usual side.
  * @param {URLSearchParams} chart
- * @param {string[]} prefixes
+ * @param {string[]} assigned
  * @param {{group: string, opening: bigint, change: bigint}[]} sums Credits less debits.
  */
-function sectionsOf(chart, prefixes, sums) {
+function sectionsOf(chart, assigned, sums) {
   /** @type {(kind: string, amountOf: (one: typeof sums[number]) => bigint) => Line[]} */
-  const section = (kind, amountOf) =>
-    chart.getAll(kind).flatMap(group => sums.filter(one => one.group === group).map(one => ({ group, amount: amountOf(one) })));
+  const section = (kind, amountOf) => chart.getAll(kind).map(groupOf)
+    .flatMap(group => sums.filter(one => one.group === group).map(one => ({ group, amount: amountOf(one) })));
   const closing = (/** @type {typeof sums[number]} */ one) => one.opening + one.change;
-  const others = sums.filter(one => !prefixes.includes(one.group) && closing(one) !== 0n).map(one => ({ ...one, amount: closing(one) }));
+  const others = sums.filter(one => !assigned.includes(one.group) && closing(one) !== 0n).map(one => ({ ...one, amount: closing(one) }));
   const unnamed = others.length <= MOST_UNNAMED ? others : [{ group: '', amount: totalOf(others) }];
   return {
     income: section('income', one => one.change),

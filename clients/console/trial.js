@@ -6,7 +6,7 @@ import { isMoney } from './assets.js';
 import { downloading } from './csv.js';
 import { h } from './dom.js';
 import { count, figure, unit } from './format.js';
-import { toAccount, toAccounts } from './links.js';
+import { toAccount, toGroup } from './links.js';
 import { sum } from './payment.js';
 import { list, slices } from './table.js';
 
@@ -46,7 +46,7 @@ export const trial = ({ ledger: { name: ledger }, signal }, { balances, query: {
     /** @type {import('./table.js').Column<Api.Balance>[]} */
     const columns = [
       [grouping === 'account' ? 'Account' : 'Account group', 'name', ({ group }) => grouping === 'account' ? toAccount(ledger, group, dates)
-        : toAccounts(ledger, group, group || 'All', dates)],
+        : toGroup(ledger, group, balances.map(one => one.group), dates)],
       isPeriod ? ['Opening', 'number', one => sided(one.opening, asset)] : ['Accounts', 'number quiet wide', one => count(one.accounts)],
       [debit, 'number', one => side(-1n, one) > 0n && figure(side(-1n, one), asset)],
       [credit, 'number', one => side(1n, one) > 0n && figure(side(1n, one), asset)],

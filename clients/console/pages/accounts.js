@@ -13,7 +13,7 @@ import { datesOf, datesText, named, toAccount, toAccounts } from '../links.js';
 import { live } from '../live.js';
 import { namesOf } from '../lookup.js';
 import { list } from '../table.js';
-import { sumsOf, trialWithDownload } from '../trial.js';
+import { sumsOf, trial, trialWithDownload } from '../trial.js';
 import { chain } from '../verdict.js';
 
 /** @typedef {import('../table.js').Column<Api.AccountList['accounts'][number]>[]} Columns */
@@ -63,6 +63,10 @@ function listed(page, prefix) {
     field('Id begins with', { name: 'prefix', value: prefix }), field('Id or name contains', { name: 'text', value: text }),
     field('Limit used, at least %', { name: 'limitUsedPercent', value: limitUsedPercent, type: 'number', min: 0, max: 100 }),
     h('button', 'Show')), ...Object.values(filters));
+  if (query.has('except')) {
+    return [filter, narrowed(page, prefix, query.getAll('except'))];
+  }
+
   if (datesText(dates) !== '' && isByPrefixOnly) {
     return [
       filter, h('div.heading', h('h2', `Trial balance, ${datesText(dates)}`), toAccounts(ledger, prefix, 'Today’s balances')),
@@ -89,6 +93,24 @@ function listed(page, prefix) {
       ['Available', 'number quiet wide', one => figure(one.available, one.asset)],
       ['Balance', 'number', one => amount(one.balance, one.asset)],
     ], read, { signal, empty }),
+  ];
+}
+
+/**
+ * The trial balance of a prefix, without the accounts of some longer ones.
+ * @param {Page} page
+ * @param {string} prefix
+ * @param {string[]} except
+ */
+function narrowed(page, prefix, except) {
+  const dates = datesOf(page.query);
+  const table = sumsOf(page, { prefix, ...dates, under: except }, ['account']).then(({ balances, query }) =>
+    trial(page, { balances: balances.filter(one => !except.includes(one.group)), query: { ...query, under: null } }));
+  return [
+    h('div.heading', h('h2', `Trial balance, ${datesText(dates) || 'all dates'}`),
+      toAccounts(page.ledger.name, prefix, `All that begin with ${prefix}`, dates)),
+    h('p.quiet', `This omits the accounts that begin with ${except.join(', ')}.`),
+    later(table, 'Adding up …'),
   ];
 }
 

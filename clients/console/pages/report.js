@@ -10,7 +10,7 @@ import { button, field, folded, form, h, InputError, later, put, titled } from '
 import { accountField } from '../fields.js';
 import { count, date, figure, monthAfter, period, today, unit } from '../format.js';
 import { KINDS } from '../kinds.js';
-import { datesOf, datesText, toAccounts, toTransaction } from '../links.js';
+import { datesOf, datesText, toGroup, toTransaction } from '../links.js';
 import { periodPicker, pickedPeriod } from '../periods.js';
 import { readReports, readUsualKinds, totalOf } from '../result.js';
 import { sumsOf, trial } from '../trial.js';
@@ -61,7 +61,10 @@ const hasKinds = query => KINDS.some(kind => query.has(kind));
  */
 async function figures(page, query) {
   const [ledger, dates, isUsual] = [page.ledger.name, datesOf(query), !hasKinds(query)];
-  const chart = isUsual ? await readUsualKinds(page, dates) : query;
+  const kinds = isUsual ? readUsualKinds(page, dates) : Promise.resolve(query);
+
+  // The form stays if the service refuses the dates, and the error takes the place of the sheets.
+  const chart = await kinds.catch(() => new URLSearchParams());
 
   /** @param {URLSearchParams} values Unchanged usual names are not kept, so that later accounts are recognized too. */
   const show = values => {
@@ -76,9 +79,9 @@ async function figures(page, query) {
         { name: kind, value: chart.getAll(kind).join(' '), placeholder: `e.g. ${EXAMPLES[i]}`, size: 13, autocapitalize: 'none' })),
       h('button', 'Show'))),
     isUsual && chart.size > 0 && h('p.quiet', 'Accounts are classified by common names, such as sales. This browser saves your changes.'),
-    later(readReports(page, dates, chart).then(({ unused, reports }) => [
+    later(kinds.then(() => readReports(page, dates, chart)).then(({ groups, unused, reports }) => [
       !isUsual && unused.map(prefix => h('p.bad', `No account id begins with ‘${prefix}’.`)),
-      reports.map(one => [one.unassigned.length > 0 && incomplete(one), sheets(ledger, dates, one)]),
+      reports.map(one => [one.unassigned.length > 0 && incomplete(one), sheets(ledger, dates, groups, one)]),
     ]), 'Adding up the accounts …'),
   ];
 }
@@ -92,14 +95,15 @@ const incomplete = ({ asset, unassigned }) => h('div.note.warning', h('strong', 
 /**
  * @param {string} ledger
  * @param {Query} dates
+ * @param {string[]} groups Those of all assets.
  * @param {Awaited<ReturnType<typeof readReports>>['reports'][number]} report
  */
-function sheets(ledger, dates, report) {
+function sheets(ledger, dates, groups, report) {
   const { asset, income, expenses, assets, liabilities, equity, earlier, unnamedDebits, unnamedCredits, yearEnd } = report;
   const tag = () => report.unassigned.length > 0 && [' ', h('span.tag.doubt', 'incomplete')];
   /** @type {(title: string, all: import('../result.js').Line[]) => Child} */
   const lines = (title, all) => all.map(({ group, amount }) => h('tr', h('th', { scope: 'row' }, title),
-    h('td', group ? toAccounts(ledger, group, group, dates) : 'all others'), h('td.number', figure(amount, asset))));
+    h('td', group ? toGroup(ledger, group, groups, dates) : 'all others'), h('td.number', figure(amount, asset))));
   /** @type {(title: string, minor: bigint, name?: string) => Child} */
   const row = (title, minor, name = 'tr.sum') =>
     h(name, h('th', { scope: 'row', colspan: 2 }, title, tag()), h('td.number', figure(minor, asset)));
@@ -164,7 +168,7 @@ const closeMonth = async (page, { name, closedBefore }, month) => ({
       label: `Close ${period(month)} permanently`, isGrave: true,
       writes: [{ method: 'PUT', address: path(name, 'closed'), body: { before } }],
       shown: [
-        h('p', 'The ledger will refuse postings dated in this month or earlier.'),
+        h('p', 'The ledger will refuse postings dated in this month or earlier. Give any year-end entries their metadata first.'),
         beforeAndAfter([['Closed before', closedBefore && date(closedBefore), period(before)]]),
       ],
     };
