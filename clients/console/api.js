@@ -2,6 +2,7 @@
 // The HTTP API. The caller's key is kept in open tabs only, and is sent only in a header, only to the service that it was given for.
 
 import { root } from './address.js';
+import { withLocalTimes } from './format.js';
 
 /** @param {string} name A value that the service has written into the page. */
 const meta = name => document.querySelector(`meta[name=synod-${name}]`)?.getAttribute('content') ?? '';
@@ -40,7 +41,7 @@ export class Problem extends Error {
    * @param {Partial<Api.Problem>} body
    */
   constructor(status, { type, title, detail, errors }) {
-    super(errors?.map(error => error.message).join(' ') || detail || `The service responded with status ${status}.`);
+    super(withLocalTimes(errors?.map(error => error.message).join(' ') || detail || `The service responded with status ${status}.`));
     this.status = status;
 
     // A proxy may send problem details of its own, which say nothing about the outcome of a write.
@@ -59,6 +60,16 @@ export const hasKey = () => sessionStorage.getItem(KEY) !== null;
 
 /** @param {string} key A key or a token. */
 export const useKey = key => sessionStorage.setItem(KEY, key);
+
+/** Forgets a key that the service has refused, so that no other tab gets it, and asks the open tabs for another. */
+export function dropKey() {
+  const refusedKey = sessionStorage.getItem(KEY);
+  if (refusedKey !== null) {
+    sessionStorage.removeItem(KEY);
+    admitted = undefined;
+    tabs.postMessage({ wantsKey: true, refusedKey });
+  }
+}
 
 export const canSignOut = () => hasKey() || userSignOut !== '';
 
@@ -93,12 +104,15 @@ export function signInToApplication() {
 
 /**
  * Asks the open tabs for their key if this one has none, and answers them from now on.
- * @param {() => unknown} changed Called when another tab has given a key, after a sign-out, and when a poll finds that a login has ended.
+ * @param {() => unknown} changed Called when another tab has given a key or found this one refused, after a sign-out, and when a poll finds
+ * that a login has ended.
  */
 export function shareKey(changed) {
   onCallerChanged = changed;
-  tabs.onmessage = ({ data: { wantsKey, isSignedOut, isUserSignedOut, key } }) => {
-    if (wantsKey && hasKey()) {
+  tabs.onmessage = ({ data: { wantsKey, refusedKey, isSignedOut, isUserSignedOut, key } }) => {
+    if (refusedKey === sessionStorage.getItem(KEY)) {
+      changed();
+    } else if (wantsKey && hasKey()) {
       tabs.postMessage({ key: sessionStorage.getItem(KEY) });
     } else if (isSignedOut) {
       sessionStorage.removeItem(KEY);

@@ -3,7 +3,7 @@
 
 import { currentAddress, currentPath, replaceAddress, root } from './address.js';
 import {
-  askCaller, canSignOut, hasKey, hasPreviews, isRelayed, path, pause, poll, Problem, server, shareKey, signOut, withQuery,
+  askCaller, canSignOut, dropKey, hasKey, hasPreviews, isRelayed, path, pause, poll, Problem, server, shareKey, signOut, withQuery,
 } from './api.js';
 import { noteCaller } from './caller.js';
 import { useCaller } from './deed.js';
@@ -108,12 +108,7 @@ async function show(handed = {}) {
     if (!isAbort(error) && !signal.aborted) {
       // The next key may read other ledgers.
       lastList.at = 0;
-      const isLocked = error instanceof Problem && (error.status === 401 || (error.status === 403 && hasKey()));
-      if (isLocked) {
-        noteCaller(null);
-      }
-
-      draw(header(caller, [], null), isLocked ? door(error, show) : [h('h1', 'Synod'), failure(/** @type {Error} */ (error))]);
+      showFailure(caller, /** @type {Error} */ (error));
     }
   }
 
@@ -124,6 +119,26 @@ async function show(handed = {}) {
       frame.querySelector('main')?.prepend(h('p.note.done', { role: 'status' }, h('b', 'Done: '), handed.done.label));
     }
   }
+}
+
+/**
+ * @param {Api.Caller | null} caller
+ * @param {Error} error
+ */
+function showFailure(caller, error) {
+  if (!(error instanceof Problem && (error.status === 401 || (error.status === 403 && hasKey())))) {
+    draw(header(caller, [], null), [h('h1', 'Synod'), failure(error)]);
+    return;
+  }
+
+  // The sign-in names the refusal only while the tab has the key.
+  const signIn = door(error, show);
+  noteCaller(null);
+  if (error.status === 401) {
+    dropKey();
+  }
+
+  draw(header(caller, [], null), signIn);
 }
 
 /**

@@ -59,7 +59,7 @@ export const action = ({ open }, label, prepare, name = 'button') => h(name, {
  */
 export function resume(open) {
   if (!isSending) {
-    const deed = unanswered();
+    const deed = open && unanswered();
     reopen = null;
     dialog.close();
     put(dialog);

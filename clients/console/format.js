@@ -143,6 +143,10 @@ export function useZone(timeZone) {
 /** @param {string} text RFC 3339. */
 export const moment = text => clocks.full.format(new Date(text));
 
+/** @param {string} message One of the service, which gives times in UTC. A time in quotes is a user's text, and stays. */
+export const withLocalTimes = message =>
+  message.replaceAll(/(?<=^| )\d{4}-\d\d-\d\dT[\d:.]+Z/g, text => Number.isNaN(Date.parse(text)) ? text : moment(text));
+
 /** @param {string} text */
 export const time = text => h('time', { datetime: text, title: text }, moment(text));
 

@@ -1,7 +1,7 @@
 // @ts-check
 // The service's refusals in the console's words. The service gives times in UTC, and advice for programs.
 
-import { moment } from './format.js';
+import { withLocalTimes } from './format.js';
 
 const FOR_PROGRAMS = /\b(past(Limits|Overdraft|Freeze)|ifRemaining|expiresAt|in amounts|Read it again)\b/;
 
@@ -15,6 +15,6 @@ const ADVICE = {
 /** @param {{type?: string, detail?: string}} problem */
 export function detailOf({ type, detail = '' }) {
   const facts = detail.split(/(?<=\.) (?=[A-Z])/).filter(sentence => !FOR_PROGRAMS.test(sentence)).join(' ') || detail;
-  return [facts.replaceAll(/(?<= )\d{4}-\d\d-\d\dT[\d:.]+Z/g, text => moment(text)), ADVICE[type?.split(':').at(-1) ?? '']]
+  return [withLocalTimes(facts), ADVICE[type?.split(':').at(-1) ?? '']]
     .filter(Boolean).join(' ').replace(/: its revision is \d+/, ' meanwhile');
 }

@@ -47,7 +47,7 @@ export async function comeBack(onWait) {
   }
 
   if (code === null) {
-    throw new Error(sent.get('error_description') ?? sent.get('error') ?? 'The identity provider sent no authorization code.');
+    throw new Error(refusalIn(Object.fromEntries(sent)) ?? 'The identity provider sent no authorization code.');
   }
 
   const body = new URLSearchParams({
@@ -70,10 +70,18 @@ async function read(address, options) {
   });
   const body = await answer.json().catch(() => signal.aborted ? Promise.reject(late) : {});
   if (!answer.ok) {
-    throw new Error(body.error_description ?? body.error ?? `The provider responded with status ${answer.status}.`);
+    throw new Error(refusalIn(body) ?? `The provider responded with status ${answer.status}.`);
   }
 
   return body;
+}
+
+/** @param {{error?: string, error_description?: string}} response The provider's (RFC 6749, sections 4.1.2.1 and 5.2). */
+function refusalIn({ error, error_description: description }) {
+  const refusal = error === 'access_denied'
+    ? 'The sign-in was cancelled, or the identity provider denied it. Sign in again, or ask the provider’s administrator for access.'
+    : error && `The identity provider refused the sign-in with the code ${error}. Sign in again, or tell the provider’s administrator.`;
+  return refusal && description ? `${refusal} The provider says: ${description}` : refusal ?? description;
 }
 
 /** @param {Uint8Array} bytes */
