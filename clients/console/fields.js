@@ -2,7 +2,7 @@
 // Fields that several forms share.
 
 import { ask, path, withQuery } from './api.js';
-import { field, h, put } from './dom.js';
+import { field, h, InputError, put } from './dom.js';
 import { today } from './format.js';
 
 let lists = 0;
@@ -14,6 +14,18 @@ export const dateField = (label = 'Date (default: now)') => field(label, { name:
  * @param {string} name
  */
 export const checkbox = (label, name, value = 'true') => h('label.option', h('input', { type: 'checkbox', name, value }), label);
+
+/**
+ * Refuses an invalid name of a ledger, a key or a webhook, and proposes one.
+ * @param {string} name
+ */
+export function checkName(name, syntax = /^[a-z0-9-]{1,63}$/) {
+  if (!syntax.test(name)) {
+    const proposal = name.normalize('NFD').replaceAll(/\p{M}/gu, '').toLowerCase().match(/[a-z0-9]+/g)?.join('-') ?? '';
+    const example = syntax.test(proposal) ? `, as in ${proposal}` : '';
+    throw new InputError(`‘${name}’ is not a valid name. Use 1 to 63 lowercase letters, digits and hyphens${example}.`);
+  }
+}
 
 /**
  * A field for an account's id, which suggests accounts by a part of their id or name.

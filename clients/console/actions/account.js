@@ -86,7 +86,8 @@ export async function newAccount(ledger) {
       }
 
       const given = fromChart(id) ?? {
-        asset: readAsset(asset, assets), normalSide, overdraft: overdraft === 'unlimited' ? overdraft : String(readMoney(overdraft, asset)),
+        asset: readAsset(asset, assets), normalSide,
+        overdraft: overdraft.toLowerCase() === 'unlimited' ? 'unlimited' : String(readMoney(overdraft, asset)),
       };
       const debitLimits = typedLimits(values, given);
       const limits = [...limitsOf(id).filter(({ per }) => !debitLimits.some(one => one.per === per)), ...debitLimits];

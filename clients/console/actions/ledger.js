@@ -3,6 +3,7 @@
 
 import { path } from '../api.js';
 import { choice, fact, field, h, InputError } from '../dom.js';
+import { checkName } from '../fields.js';
 import { findLedger } from '../listing.js';
 
 /** @returns {Action} */
@@ -12,11 +13,12 @@ export function newLedger() {
   return {
     title: 'New ledger',
     fields: [
-      field('Name (a-z, 0-9 and -)', { name: 'name', required: true, pattern: '[a-z0-9][a-z0-9\\-]{0,62}', autocapitalize: 'none' }),
+      field('Name (a-z, 0-9 and -)', { name: 'name', required: true, autocapitalize: 'none' }),
       choice('Time zone of its days and months', 'timeZone', zones.map(zone => [zone, zone]), own),
     ],
     async review(values) {
-      const { name, timeZone } = Object.fromEntries(values);
+      const { name = '', timeZone } = Object.fromEntries(values);
+      checkName(name, /^[a-z0-9][a-z0-9-]{0,62}$/);
       if (await findLedger(name)) {
         throw new InputError(`The name ‘${name}’ is taken. Choose another.`);
       }

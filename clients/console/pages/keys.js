@@ -5,7 +5,8 @@ import { ask, withQuery } from '../api.js';
 import { saveItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { fact, field, form, h, InputError, titled } from '../dom.js';
-import { count, date, momentAt, time } from '../format.js';
+import { checkName } from '../fields.js';
+import { count, date, moment, momentAt, time } from '../format.js';
 import { findLedger, isDeleted } from '../listing.js';
 import { faultOf, ledgerOf } from '../rights.js';
 import { list } from '../table.js';
@@ -89,7 +90,7 @@ const newKey = () => ({
     const [name, may] = [values.get('name') ?? '', values.get('may')?.match(/[^\s,]+/g) ?? []];
     const rate = values.has('rate') ? Number(values.get('rate')) : undefined;
     const expiresAt = values.has('expires') ? momentAt(values.get('expires') ?? '') : undefined;
-    check(name, may);
+    check(name, may, expiresAt);
     if ((await read({ search: name })).items.some(key => key.name === name)) {
       throw new InputError(`Key ‘${name}’ already exists. Choose another name.`);
     }
@@ -110,10 +111,12 @@ const newKey = () => ({
 /**
  * @param {string} name
  * @param {string[]} may
+ * @param {string} [expiresAt]
  */
-function check(name, may) {
-  const fault = !/^[a-z0-9-]{1,63}$/.test(name) ? `‘${name}’ is not a valid name. Use 1 to 63 lowercase letters, digits and hyphens.`
-    : may.length === 0 ? 'Give the key a permission, such as read.'
+function check(name, may, expiresAt) {
+  checkName(name);
+  const fault = may.length === 0 ? 'Give the key a permission, such as read.'
+    : expiresAt && Date.parse(expiresAt) <= Date.now() ? `${moment(expiresAt)} has passed. Choose a later expiry, or none.`
     : may.map(faultOf).find(Boolean);
   if (fault) {
     throw new InputError(fault);

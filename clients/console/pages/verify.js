@@ -2,10 +2,11 @@
 // A receipt or a statement from anywhere, verified with the keys that this browser trusts. Nothing of the file is sent.
 
 import { readKeys } from '../../verify/proof.js';
-import { splitParts } from '../../verify/text.js';
+import { readPart, splitParts } from '../../verify/text.js';
 import { Kind, ProofError, verifyReceipt } from '../../verify/verify.js';
+import { path } from '../api.js';
 import { balanceOf } from '../claims.js';
-import { dropZone, fact, form, h, later, put } from '../dom.js';
+import { button, dropZone, fact, form, h, later, put } from '../dom.js';
 import { amount, date, keyName, time, timeOf } from '../format.js';
 import { paper, verifyPaper } from '../paper.js';
 import { table } from '../table.js';
@@ -30,9 +31,9 @@ const EVENTS = {
 export const isProof = async file => (await file.slice(0, 64).text()).includes(MAGIC);
 
 /** @param {Page} page */
-export function verify({ ledger, file }) {
+export function verify({ ledger, file, open }) {
   const [result, keys] = [h('div', { 'aria-live': 'polite' }), h('section.keys')];
-  const take = (/** @type {File} */ given) => put(result, verifying(() => check(ledger, given)));
+  const take = (/** @type {File} */ given) => put(result, verifying(() => check(ledger, given, open)));
   /** @type {() => void} */
   const showKeys = () => put(keys, h('h2', 'Keys that this browser trusts'), later(trusted(ledger.name)),
     form('form.stack', values => trustKeys(ledger.name, values.get('keys') ?? '').then(() => put(result)).then(showKeys),
@@ -100,8 +101,9 @@ async function trusted(ledger) {
 /**
  * @param {Api.Ledger} ledger
  * @param {File} file
+ * @param {Page['open']} open
  */
-async function check({ name: ledger, timeZone }, file) {
+async function check({ name: ledger, timeZone }, file, open) {
   const keys = await keysOf(ledger);
   try {
     const options = { policy: policyOf(ledger) };
@@ -114,8 +116,25 @@ async function check({ name: ledger, timeZone }, file) {
       throw error;
     }
 
-    return h('div.note.alarm', { role: 'alert' }, h('strong', 'This file is not a valid proof'), h('p', sentence(error)));
+    const named = await ledgerNamedIn(file).catch(() => undefined) ?? ledger;
+    return named === ledger
+      ? h('div.note.alarm', { role: 'alert' }, h('strong', 'This file is not a valid proof'), h('p', sentence(error)))
+      : h('div.note.warning', { role: 'alert' }, h('strong', `This file names the ledger ‘${named}’`),
+        h('p', `It is not verified, because this page has only the keys of ‘${ledger}’.`),
+        h('p', button(`Verify it in ${named}`, () => open(path(named, 'verify'), { file }))));
   }
+}
+
+/** @param {File} file */
+const firstPartsOf = async file => splitParts(await textOf(file.slice(0, PIECE_BYTES)));
+
+/**
+ * The ledger of a file's first checkpoint, as the file claims it. It rejects if the file has no checkpoint.
+ * @param {File} file
+ */
+async function ledgerNamedIn(file) {
+  const [first] = await firstPartsOf(file);
+  return /\/([a-z0-9-]{1,63})\/\d+$/.exec(readPart(first).note.origin)?.[1];
 }
 
 /**
@@ -124,7 +143,7 @@ async function check({ name: ledger, timeZone }, file) {
  * @param {string} keys
  */
 async function isStatement(file, keys) {
-  const [first, ...others] = splitParts(await textOf(file.slice(0, PIECE_BYTES)));
+  const [first, ...others] = await firstPartsOf(file);
   const kind = (await verifyReceipt(first, [keys]).catch(() => null))?.subject.entry.kind;
   return kind === Kind.balanceStated || (others.length > 0 && (kind === Kind.accountOpened || kind === Kind.closedBalanceStated));
 }

@@ -5,7 +5,7 @@ import { ask, path, pause, poll } from '../api.js';
 import { downloadingItems } from '../csv.js';
 import { action, beforeAndAfter } from '../dialog.js';
 import { fact, failure, field, h, InputError, isAbort, later, put, titled, update } from '../dom.js';
-import { checkbox } from '../fields.js';
+import { checkbox, checkName } from '../fields.js';
 import { counted, time } from '../format.js';
 import { toAccount, toTransaction } from '../links.js';
 import { table } from '../table.js';
@@ -128,18 +128,30 @@ const request = (label, write, effect, before, after) => ({
   }),
 });
 
+/** @param {URL} url Only the service knows whether it allows http. */
+function checkUrl({ protocol, username, password, href }) {
+  const fault = !['https:', 'http:'].includes(protocol) ? 'The URL must begin with https://.'
+    : username || password ? 'Remove the user name and password from the URL. The receiver can check each event’s signature instead.'
+    : href.includes('#') && 'Remove the # and all that follows it from the URL.';
+  if (fault) {
+    throw new InputError(fault);
+  }
+}
+
 /** @type {(ledger: string) => Action} */
 const newWebhook = ledger => ({
   title: 'New webhook',
   fields: [
-    field('Name (lowercase letters, digits and hyphens)', { name: 'id', required: true, pattern: '[a-z0-9\\-]+', autocapitalize: 'none' }),
+    field('Name (lowercase letters, digits and hyphens)', { name: 'id', required: true, autocapitalize: 'none' }),
     field('URL (permanent, so no password or token)', { name: 'url', type: 'url', required: true, placeholder: 'https://' }),
     field('Only accounts that begin with', { name: 'prefix', autocapitalize: 'none' }),
     h('fieldset.options', h('legend', 'Only these events'), KINDS.map(kind => checkbox(kind, 'kinds', kind))),
     h('fieldset.options', h('legend', 'Include in events'), ['receipts', 'balances'].map(name => checkbox(name, name))),
   ],
   async review(values) {
-    const { id, url, prefix = '' } = Object.fromEntries(values);
+    const { id = '', url, prefix = '' } = Object.fromEntries(values);
+    checkName(id);
+    checkUrl(new URL(url));
     if ((await read(ledger)).some(one => one.id === id)) {
       throw new InputError(`Webhook ‘${id}’ already exists. Choose another name.`);
     }

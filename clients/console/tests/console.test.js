@@ -8,7 +8,7 @@ import { close, TIMEOUT } from './world.js';
 
 const lanes = [];
 for (const files of [
-  ['verifying', 'using', 'money', 'month', 'bank-files', 'importing', 'books', 'payments', 'credits', 'tabs', 'walk'],
+  ['verifying', 'using', 'money', 'month', 'bank-files', 'importing', 'books', 'reports', 'payments', 'credits', 'tabs', 'walk'],
   [
     'access', 'rules', 'acting', 'tenants', 'cluster', 'support', 'orders', 'limits', 'figures', 'corrections', 'reviews', 'keys',
     'dialogs',

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { has, promise } from './harness.js';
 import { move, newShop, NOVEMBER } from './shop.js';
 import { onNextWrite, plain } from './users.js';
-import { keys, locked, provider, read } from './world.js';
+import { keys, locked, provider, read, settled } from './world.js';
 
 const newKey = async (name, ...may) => (await locked.send('PUT', `/keys/${name}`, { may }, keys.admin)).secret;
 
@@ -60,6 +60,84 @@ promise('a tab whose key is revoked shows the sign-in by itself, and names no he
   const text = await plain(page).sees();
   has(text, 'mistyped or revoked');
   assert.doesNotMatch(text, /Bearer|leaver|income:fees/);
+});
+
+promise('a revoked key reaches no new tab, and its tab cannot sign the others out', async ({ visit }) => {
+  const first = await visit(locked, { key: await newKey('stale', 'read') });
+  const newTab = async () => (await first.context().newPage()).on('pageerror', error => first.faults.push(error.stack));
+  await locked.send('DELETE', '/keys/stale', undefined, keys.admin);
+  has(await read(first, '/ledgers/demo/accounts'), 'mistyped or revoked');
+  assert.equal(await plain(first).button('Sign out').count(), 0);
+
+  const second = await newTab();
+  assert.doesNotMatch(await read(second, '/ledgers/demo/accounts'), /revoked/);
+  await plain(second).fill('Key or token', keys.reader);
+  has(await plain(second).press('Continue'), 'income:fees');
+  const third = await newTab();
+  await third.goto('/ledgers/demo/accounts');
+
+  await third.getByRole('link', { name: 'income:fees' }).waitFor();
+});
+
+promise('a tab whose key is refused takes that of another tab', async ({ visit }) => {
+  const first = await visit(locked, { key: await newKey('replaced', 'read') });
+  const second = await first.context().newPage();
+  await second.addInitScript(key => sessionStorage.setItem(`synod-key ${location.origin}`, key), keys.reader);
+  has(await read(second, '/ledgers/demo/accounts'), 'income:fees');
+  await locked.send('DELETE', '/keys/replaced', undefined, keys.admin);
+
+  await first.reload();
+
+  await first.getByRole('banner').getByText('reader', { exact: true }).waitFor();
+});
+
+promise('a denied sign-in is explained in words', async ({ visit }) => {
+  const page = await visit(locked);
+  await page.route(`${provider.url}/authorize?*`, route => {
+    const state = new URL(route.request().url()).searchParams.get('state');
+    return route.fulfill({ status: 302, headers: { Location: `${locked.url}/?error=access_denied&state=${state}` } });
+  });
+  await read(page, '/');
+
+  await page.getByRole('button', { name: 'Sign in at 127.0.0.1' }).click();
+
+  await page.getByText('You are not signed in').waitFor();
+  has(await settled(page), 'the identity provider denied it');
+  assert.doesNotMatch(await settled(page), /access_denied/);
+});
+
+promise('a past expiry and a URL with a password are refused before the review', async ({ visit }) => {
+  const page = await visit(locked, { key: keys.admin, timezoneId: 'Europe/Berlin' });
+  const user = plain(page);
+  await read(page, '/keys');
+  await user.press('New key');
+  await user.fill('Name', 'late');
+  await user.fill('Expires', '2020-03-03T10:00');
+  has(await user.press('Review'), '3 Mar 2020, 10:00:00 CET has passed');
+
+  await read(page, '/ledgers/demo/webhooks');
+  await user.press('New webhook');
+  for (const [name, url, said] of [
+    ['My Shop', locked.url, 'as in my-shop'], ['my-shop', locked.url.replace('//', '//ann:secret@'), 'Remove the user name and password'],
+    ['my-shop', `${locked.url}/#orders`, 'Remove the #'], ['my-shop', locked.url.replace('http', 'ftp'), 'must begin with https://'],
+  ]) {
+    await user.fill('Name', name);
+    await user.fill('URL', url);
+    has(await user.press('Review'), said);
+  }
+});
+
+promise('the times in the service’s errors are those of the page', async ({ visit }) => {
+  const page = await visit(locked, { key: keys.admin, timezoneId: 'Europe/Berlin' });
+  const user = plain(page);
+  await page.clock.setFixedTime('2020-01-01T00:00:00Z');
+  await read(page, '/keys');
+  await user.press('New key');
+  await user.fill('Name', 'slow-clock');
+  await user.fill('Expires', '2020-03-03T10:00');
+  await user.press('Review');
+
+  has(await user.confirm('Create the key slow-clock'), '3 Mar 2020, 10:00:00 CET has passed. Give a future time.');
 });
 
 promise('a new key is checked before its review, and the last administrator key is named', async ({ visit }) => {
