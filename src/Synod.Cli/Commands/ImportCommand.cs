@@ -70,7 +70,7 @@ internal sealed class ImportCommand
 
     /// <summary>Reads a mapping.</summary>
     /// <exception cref="CliException">It makes no sense, or it comes from the pipe that the file comes from.</exception>
-    public static (ImportMap Map, string Text) ReadMap(string mapPath, string path, string? encoding)
+    public static (ImportMap Map, string Text) ReadMap(string mapPath, string path)
     {
         if (FileStatus.Of(path) is { IsPlain: false } pipe && pipe.Id == FileStatus.Of(mapPath)?.Id)
         {
@@ -80,7 +80,7 @@ internal sealed class ImportCommand
         try
         {
             var text = InputFile.ReadAllText(mapPath);
-            return (ImportMap.Parse(text).WithEncoding(encoding), text);
+            return (ImportMap.Parse(text), text);
         }
         catch (FormatException exception)
         {
@@ -107,7 +107,7 @@ internal sealed class ImportCommand
     private async Task<ExitCode> SuggestAsync(CommandSession session, string mapPath)
     {
         var path = session.Get(_file);
-        using var input = await ImportFile.OpenAsync(path, session.Cancel);
+        using var input = await ImportFile.OpenAsync(path, session.Get(_encoding), session.Cancel);
         using var output = OutputFile.Create(mapPath, path);
         var answers = _answers.GivenIn(session);
         if (session.Get(_encoding) is { } encoding)
@@ -154,8 +154,8 @@ internal sealed class ImportCommand
     private async Task<ExitCode> ImportAsync(CommandSession session, string mapPath)
     {
         var path = session.Get(_file);
-        var map = ReadMap(mapPath, path, session.Get(_encoding)).Map;
-        using var input = await ImportFile.OpenAsync(path, session.Cancel);
+        var map = ReadMap(mapPath, path).Map;
+        using var input = await ImportFile.OpenAsync(path, session.Get(_encoding), session.Cancel);
         using var report = session.Get(_report) is { } name ? new RefusalReport(OutputFile.Create(name, path, mapPath)) : null;
         await using var file = await input.ReadWholeAsync(map);
         Warn(session, file.Warning);

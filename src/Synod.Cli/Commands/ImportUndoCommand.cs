@@ -25,8 +25,8 @@ internal sealed class ImportUndoCommand
     private async Task<ExitCode> RunAsync(CommandSession session)
     {
         var path = session.Get(_file);
-        var map = session.Get(_map) is { } mapPath ? ImportCommand.ReadMap(mapPath, path, session.Get(_encoding)).Map : null;
-        using var input = await ImportFile.OpenAsync(path, session.Cancel);
+        var map = session.Get(_map) is { } mapPath ? ImportCommand.ReadMap(mapPath, path).Map : null;
+        using var input = await ImportFile.OpenAsync(path, session.Get(_encoding), session.Cancel);
         var details = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
         var ledger = await ImportDates.OfAsync(session, details, session.Get(_effective));
         var sender = new StatementSender(session.Client, ledger, session.Get(_countLimits), session.Cancel);

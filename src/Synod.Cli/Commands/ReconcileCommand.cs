@@ -44,8 +44,8 @@ internal sealed class ReconcileCommand
 
     private async Task<ExitCode> RunAsync(CommandSession session)
     {
-        var (map, mapText) = ImportCommand.ReadMap(session.Get(_map), session.Get(_file), session.Get(_encoding));
-        using var input = await ImportFile.OpenAsync(session.Get(_file), session.Cancel);
+        var (map, mapText) = ImportCommand.ReadMap(session.Get(_map), session.Get(_file));
+        using var input = await ImportFile.OpenAsync(session.Get(_file), session.Get(_encoding), session.Cancel);
         var details = await session.Client.ReadLedgerAsync(session.Ledger, session.Cancel);
         var ledger = await ImportDates.OfAsync(session, details, session.Get(_effective));
         var choices = new Choices(

@@ -32,7 +32,8 @@ internal sealed class ImportFile : IDisposable
     public long Position => _input.CanSeek ? _input.Position : 0;
 
     /// <summary>Opens a file. A pipe is read to its end first: the id of an import is made of all its bytes.</summary>
-    public static async Task<ImportFile> OpenAsync(string path, CancellationToken cancel)
+    /// <param name="encoding">The value of <c>--encoding</c>; null for none.</param>
+    public static async Task<ImportFile> OpenAsync(string path, string? encoding, CancellationToken cancel)
     {
         var input = InputFile.Open(path);
         var scratch = new ScratchFiles(Path.GetTempPath(), RoomNeeded, cancel);
@@ -46,7 +47,7 @@ internal sealed class ImportFile : IDisposable
                 await input.CopyToAsync(content, cancel).WaitAsync(cancel);
             }
 
-            return new ImportFile(path, input, scratch, new StatementFile(content, cancel));
+            return new ImportFile(path, input, scratch, new StatementFile(content, cancel) { NamedEncoding = encoding });
         }
         catch
         {

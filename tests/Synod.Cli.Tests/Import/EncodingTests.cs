@@ -68,6 +68,18 @@ public class EncodingTests
     }
 
     [Fact]
+    public async Task An_OFX_file_in_UTF_8_that_declares_a_code_page_is_refused() =>
+        await Assert.ThrowsAsync<EncodingException>(() => MapOfAsync(OfxOf(Western, "utf-8"), ""));
+
+    [Fact]
+    public async Task A_mapping_for_a_code_page_reads_a_file_without_accents()
+    {
+        var map = await MapOfAsync(BytesOf(Table, "windows-1252"), "--encoding windows-1252");
+
+        Assert.Equal("Cafe", await NameAsync(map, BytesOf(Table.Replace(Name, "Cafe", StringComparison.Ordinal), "utf-8")));
+    }
+
+    [Fact]
     public async Task XML_is_read_as_it_declares()
     {
         var content = BytesOf(

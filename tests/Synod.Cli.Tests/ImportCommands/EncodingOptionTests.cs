@@ -41,6 +41,32 @@ public sealed class EncodingOptionTests : IDisposable
         AssertTexts(await RunAsync("import", Statement, "--map", Map, "--dry-run", "--json", "--encoding", "windows-1252"));
     }
 
+    [Fact]
+    public async Task A_file_in_UTF_8_is_refused_by_a_mapping_for_a_code_page_until_the_option_names_its_encoding()
+    {
+        await RunAsync("import", Statement, "--suggest", Map, "--yes", "--encoding", "windows-1252");
+        var text = Synod.Import.TextEncodings.Of("windows-1252")!.GetString(Statements.All["windows-1252"].Content);
+        string[] import = ["import", _directory.Write("utf-8", text), "--map", Map, "--dry-run", "--json"];
+
+        var refused = await RunAsync(import);
+
+        Assert.Equal(ExitCode.Usage, refused.Code);
+        Assert.Contains("would garble its texts", refused.Out + refused.Error, StringComparison.Ordinal);
+        Assert.Contains("--encoding utf-8", refused.Out + refused.Error, StringComparison.Ordinal);
+        AssertTexts(await RunAsync([.. import, "--encoding", "utf-8"]));
+    }
+
+    [Fact]
+    public async Task A_file_in_a_code_page_that_is_also_valid_UTF_8_is_read_as_the_option_says()
+    {
+        await File.WriteAllBytesAsync(Statement, [.. "Date,Text,Amount,Currency\n2026-01-03,Shop "u8, 0xC3, 0xA9, .. ",-1.00,EUR\n"u8]);
+        await RunAsync("import", Statement, "--suggest", Map, "--yes", "--encoding", "gbk");
+
+        var run = await RunAsync("import", Statement, "--map", Map, "--dry-run", "--json", "--encoding", "gbk");
+
+        Assert.Equal("Shop 茅", run.Json.GetProperty("transactions")[0].GetProperty("metadata").GetProperty("Text").GetString());
+    }
+
     [Theory]
     [InlineData("import")]
     [InlineData("import undo --ledger home")]

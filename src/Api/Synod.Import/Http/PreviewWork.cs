@@ -46,7 +46,7 @@ internal sealed class PreviewWork(
 
     private async Task<IReadOnlyList<Stream>> AnswerAsync(PreviewKind kind)
     {
-        var file = new StatementFile(form.File, cancel);
+        var file = new StatementFile(form.File, cancel) { NamedEncoding = form.Answers.Of(AnswerOption.Encoding) };
         if (file.Kind.UnpackedBytes > MaxUnpackedBytes)
         {
             throw TooLarge(
@@ -57,7 +57,7 @@ internal sealed class PreviewWork(
         var part = PreviewForm.MappingPart;
         try
         {
-            var map = form.Mapping is null ? null : ImportMap.Parse(form.Mapping).WithEncoding(form.Answers.Of(AnswerOption.Encoding));
+            var map = form.Mapping is null ? null : ImportMap.Parse(form.Mapping);
             part = PreviewForm.FilePart;
             return await kind.Write(this, file, map);
         }

@@ -95,10 +95,6 @@ internal sealed record ImportMap(
         .Concat(new[] { Currency, Balance, EffectiveAt }.OfType<string>())
         .Distinct();
 
-    /// <summary>The mapping with the encoding that the user names for one file; unchanged for null.</summary>
-    public ImportMap WithEncoding(string? name) =>
-        name is null ? this : this with { File = File with { Encoding = TextEncodings.Of(name) } };
-
     /// <summary>Gives a table's balance the sign of the lines, so a debt is negative. <c>CR</c> and <c>DR</c> do that already.</summary>
     /// <param name="balance">The number in a cell.</param>
     /// <param name="cell">The cell's text.</param>

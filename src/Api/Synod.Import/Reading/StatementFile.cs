@@ -60,11 +60,21 @@ internal sealed class StatementFile
         _declared = Kind == FileKind.Ofx ? OfxHeader.EncodingOf(head) : null;
     }
 
+    private enum Decoded
+    {
+        Invalid,
+        OnlyAscii,
+        BeyondAscii,
+    }
+
     /// <summary>The file's kind.</summary>
     public FileKind Kind { get; }
 
     /// <summary>The encoding of its byte-order mark; null if it has none.</summary>
     public Encoding? Mark { get; }
+
+    /// <summary>The name of the encoding that the user gives for this file, which overrides a mapping's; null for none.</summary>
+    public string? NamedEncoding { get; init; }
 
     /// <summary>Stops all reading.</summary>
     public CancellationToken Cancel { get; }
@@ -76,16 +86,28 @@ internal sealed class StatementFile
     public Stream Open() => new StreamView(_content, Cancel);
 
     /// <summary>Its text from the beginning. All of it is decoded once in advance, so that no import stops halfway.</summary>
-    /// <exception cref="EncodingException">It has bytes that are invalid in its encoding.</exception>
+    /// <exception cref="EncodingException">It has bytes that are invalid in its encoding, or would be garbled by it.</exception>
     public TextReader Text(FileStyle style)
     {
-        var encoding = Mark ?? style.Encoding ?? _declared ?? TextEncodings.Utf8;
-        if (!encoding.Equals(_checked))
+        var certain = Mark ?? (NamedEncoding is null ? null : TextEncodings.Of(NamedEncoding));
+        var encoding = certain ?? style.Encoding ?? _declared ?? TextEncodings.Utf8;
+        if (encoding.Equals(_checked))
         {
-            Check(encoding);
-            _checked = encoding;
+            return ReaderOf(encoding);
         }
 
+        // A code page decodes UTF-8 without an error, but its own letters are hardly ever valid UTF-8.
+        if (certain is null && encoding is not UTF8Encoding && Decode(TextEncodings.Utf8) == Decoded.BeyondAscii)
+        {
+            throw new EncodingException($"the file looks like UTF-8, and reading it as {encoding.WebName} would garble its texts", "utf-8");
+        }
+
+        if (Decode(encoding) == Decoded.Invalid)
+        {
+            throw new EncodingException($"line {FirstInvalidLine(encoding)} is not valid {encoding.WebName}", "windows-1252");
+        }
+
+        _checked = encoding;
         return ReaderOf(encoding);
     }
 
@@ -143,21 +165,24 @@ internal sealed class StatementFile
     // It skips the encoding's own byte-order mark. Its detection of marks would switch to a decoder that does not throw.
     private StreamReader ReaderOf(Encoding encoding) => new(Open(), encoding, detectEncodingFromByteOrderMarks: false, HeadBytes);
 
-    private void Check(Encoding encoding)
+    private Decoded Decode(Encoding encoding)
     {
         using var text = ReaderOf(encoding);
         var buffer = new char[HeadBytes];
+        var isAscii = true;
         try
         {
-            while (text.Read(buffer) > 0)
+            for (int read; (read = text.Read(buffer)) > 0;)
             {
-                // Only the decoder's verdict is needed.
+                isAscii &= Ascii.IsValid(buffer.AsSpan(0, read));
             }
         }
-        catch (DecoderFallbackException exception)
+        catch (DecoderFallbackException)
         {
-            throw new EncodingException(FirstInvalidLine(encoding), encoding, exception);
+            return Decoded.Invalid;
         }
+
+        return isAscii ? Decoded.OnlyAscii : Decoded.BeyondAscii;
     }
 
     // The decoder's exception has only a position in a buffer.

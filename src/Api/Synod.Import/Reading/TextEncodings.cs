@@ -35,10 +35,9 @@ internal static class TextEncodings
         Encoding.GetEncoding(encoding.CodePage, EncoderFallback.ExceptionFallback, new DecoderReplacementFallback($"{replacement}"));
 }
 
-/// <summary>A file has bytes that are invalid in the encoding in which it is read.</summary>
-/// <param name="line">The line of the first such byte, from 1.</param>
-internal sealed class EncodingException(long line, Encoding encoding, Exception inner) : FormatException(
-    Wording.Of(
-        cli: $"line {line} is not valid {encoding.WebName}. Name the file's encoding, as in --encoding windows-1252",
-        form: $"Line {line} is not valid {encoding.WebName}. Name the file's encoding, such as windows-1252."),
-    inner);
+/// <summary>A file is not in the encoding in which it is read.</summary>
+/// <param name="fact">The evidence, as a clause.</param>
+/// <param name="likely">The name of an encoding to try.</param>
+internal sealed class EncodingException(string fact, string likely) : FormatException(Wording.Of(
+    cli: $"{fact}. Name the file's encoding, as in --encoding {likely}",
+    form: $"{char.ToUpperInvariant(fact[0])}{fact[1..]}. Name the file's encoding, such as {likely}."));
