@@ -67,6 +67,25 @@ internal sealed class ReconcileCommand
         return isOpen || statement.Unexplained != "0" ? ExitCode.LinesRefused : ExitCode.Ok;
     }
 
+    private static async Task BeginSaveAsync(CommandSession session, ChangeAccount guard)
+    {
+        try
+        {
+            await session.Client.ChangeAccountAsync(session.Ledger, guard, session.Cancel);
+        }
+        catch (SynodProblemException problem) when (problem.Problem.Code == ProblemCodes.AccountChanged)
+        {
+            throw new CliException(
+                ExitCode.Refused,
+                $"Nothing was saved, because someone has just reconciled or changed '{guard.Id}'. "
+                + "Run the command without --save, and check your choices.");
+        }
+        catch (SynodProblemException problem) when (problem.Problem.Code == ProblemCodes.NotYours)
+        {
+            // A member of a consortium cannot change another member's account, but may still mark its own transactions there.
+        }
+    }
+
     private static async Task BookAsync(CommandSession session, StatementSender sender, Ledger.Command write)
     {
         switch (write)
@@ -92,9 +111,14 @@ internal sealed class ReconcileCommand
         var count = 0;
         var refused = new ConcurrentQueue<string>();
         var sender = new StatementSender(client, books, session.Get(_countLimits), session.Cancel);
+        if (writes.FirstOrDefault() is ChangeAccount guard)
+        {
+            await BeginSaveAsync(session, guard);
+        }
+
         try
         {
-            foreach (var write in writes.TakeWhile(write => write is not ChangeMetadata))
+            foreach (var write in writes.Skip(1).TakeWhile(write => write is not ChangeMetadata))
             {
                 await BookAsync(session, sender, write);
                 count++;

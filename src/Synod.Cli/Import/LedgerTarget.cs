@@ -21,7 +21,7 @@ internal sealed class LedgerTarget(
     private string? _earlierFile;
 
     /// <summary>A warning about the lines that went in; null for none.</summary>
-    public string? Warning => Warnings.Join(guard.Warning, sender.Warning);
+    public string? Warning => sender.Warning;
 
     /// <summary>Compares the balances after the import with those that the file states.</summary>
     public async Task CompareBalancesAsync(FileTotals totals, EndBalances ends)
@@ -112,7 +112,7 @@ internal sealed class LedgerTarget(
         }
     }
 
-    // Turns a conflict in the metadata alone into "already there", and says for each line whether its transaction was undone.
+    // Turns a conflict in the metadata or the category into "already there", and says for each line whether its transaction was undone.
     private async Task<bool[]> LookUpAsync(IReadOnlyList<MappedRow> rows, SubmitTransaction[] sent, ItemResult[] results)
     {
         var isUndone = new bool[sent.Length];
@@ -131,7 +131,7 @@ internal sealed class LedgerTarget(
                     _earlierFile = ImportedLine.FileOf(known.Metadata);
                 }
 
-                if (ledger.IsLine(LedgerLines.Of(known), rows[i].Transaction!))
+                if (guard.IsLine(LedgerLines.Of(known), rows[i]))
                 {
                     results[i] = new ItemResult(results[i].Id, 200);
                 }

@@ -145,6 +145,34 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         Assert.Equal(-333.50m, await books.BalanceAsync("bank"));
     }
 
+    [Theory]
+    [InlineData("import")]
+    [InlineData("reconcile --book 2,3,4 --save")]
+    public async Task A_line_that_was_booked_with_another_category_is_already_there(string booking)
+    {
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Early, "--positive in --category paper=costs:office");
+        await books.RunAsync(booking, "bank", Early, null);
+        await books.SuggestAsync("bank", Late);
+
+        await books.RunAsync("import", "bank", Late, 0, "1 new, 2 already there, 0 refused");
+
+        Assert.Equal((-1133.50m, 120m), (await books.BalanceAsync("bank"), await books.BalanceAsync("costs:office")));
+    }
+
+    [Theory]
+    [InlineData("-40.00")]
+    [InlineData("4.00")]
+    public async Task A_line_whose_id_is_there_with_another_amount_is_refused(string amount)
+    {
+        const string Start = "Date,Transaction ID,Text,Amount\n2025-11-01,TX100001,Rent,-800.00\n2025-11-02,TX100002,Tea,";
+        await books.BeginAsync();
+        await books.SuggestAsync("bank", Start + "-4.00\n");
+        await books.RunAsync("import", "bank", Start + "-4.00\n", 0, "2 new");
+
+        await books.RunAsync("import", "bank", $"{Start}{amount}\n", 5, "0 new, 1 already there, 1 refused", "transaction-conflict");
+    }
+
     [Fact]
     public async Task An_undo_takes_no_lines_from_a_later_file_without_a_yes()
     {

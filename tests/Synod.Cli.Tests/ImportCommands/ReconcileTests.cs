@@ -117,6 +117,32 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
         await ExpectAsync("reconcile --book 4 --save", 2, "Line 4 is matched with");
     }
 
+    [Theory]
+    [InlineData("--book 4", "--accept fee --fee-account costs", "828.00")]
+    [InlineData("--accept fee --fee-account costs", "--book 4", "928.00")]
+    public async Task Of_two_saves_that_rest_on_one_state_the_second_is_refused(string late, string early, string balance)
+    {
+        await ExpectAsync("reconcile --save", 5);
+        string[] line = [.. late.Split(' '), "--save", "--map", _directory["map"], "--ledger", "bank", "--server", _server.Url];
+
+        var run = await CliRun.Of(
+            ["reconcile", _directory["file"], .. line], () => new BeforeFirstWrite(() => ExpectAsync($"reconcile {early} --save", 5)));
+
+        Assert.Equal(ExitCode.Refused, run.Code);
+        Assert.Contains("Nothing was saved, because someone has just reconciled", run.Error, StringComparison.Ordinal);
+        await ExpectAsync("reconcile", 5, $"books on 2025-11-30 {balance}");
+    }
+
+    [Fact]
+    public async Task A_save_keeps_the_metadata_of_the_account()
+    {
+        await RunAsync("account change bank --metadata name=Giro");
+
+        await ExpectAsync($"reconcile {Settle}", 0);
+
+        Assert.Contains("Giro", await RunAsync("account show bank"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_match_across_the_closing_date_counts_as_open()
     {
@@ -303,5 +329,21 @@ public sealed class ReconcileTests : IAsyncLifetime, IDisposable
         var text = Regex.Replace(run.Out + run.Error, @"\s+", " ");
         Assert.True((int)run.Code == code && parts.All(part => text.Contains(part, StringComparison.Ordinal)), $"{line}: {run}");
         return run;
+    }
+
+    /// <summary>Lets a colleague act after a command has read all that it needs.</summary>
+    private sealed class BeforeFirstWrite(Func<Task> colleague) : DelegatingHandler(new SocketsHttpHandler())
+    {
+        private readonly Lazy<Task> _acted = new(colleague);
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.Method != HttpMethod.Get)
+            {
+                await _acted.Value;
+            }
+
+            return await base.SendAsync(request, cancellationToken);
+        }
     }
 }

@@ -252,6 +252,15 @@ public sealed class PreviewTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_line_of_a_future_day_is_refused()
+    {
+        var preview = await PreviewAsync("Date,Text,Amount (EUR)\n2026-03-02,Tea,-4.00\n2099-03-14,Bus,-2.00\n");
+
+        Assert.Equal(1, (int)preview["new"]!);
+        Assert.Equal("effective-in-future", (string?)Assert.Single(preview["refusedLines"]!.AsArray())!["problem"]);
+    }
+
+    [Fact]
     public async Task The_OpenAPI_document_has_the_form()
     {
         var document = await _http.GetFromJsonAsync<JsonNode>("/openapi/v1.json");

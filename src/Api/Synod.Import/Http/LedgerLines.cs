@@ -57,9 +57,9 @@ internal sealed class LedgerLines(ISynodClient client, LedgerName ledger, Cancel
     public IAsyncEnumerable<BookedTransaction> FindMarkedAsync(string key, string value) =>
         ListAsync(new TransactionQuery { Metadata = Metadata.None.With(key, value) });
 
-    public async Task<(Asset Asset, NormalSide Side)?> FindAccountAsync(AccountId account) =>
+    public async Task<BookedAccount?> FindAccountAsync(AccountId account) =>
         await client.FindAccountAsync(ledger, account, cancellationToken: cancellationToken) is { } known
-            ? (known.Asset, known.NormalSide)
+            ? new(known.Asset, known.NormalSide) { Metadata = known.Metadata ?? Metadata.None, Revision = known.Revision }
             : null;
 
     public async Task<Asset?> FindChartAssetAsync(AccountId account) => (await ReadChartAsync()).NewAccount(account)?.Asset;

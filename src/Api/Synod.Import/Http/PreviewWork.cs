@@ -116,6 +116,6 @@ internal sealed class PreviewWork(
         Timestamp? date = form.Choices.DayOf(Effective) is { } day ? ledger.Calendar.BeginOf(day) : null;
         return date < closed
             ? throw new ChoiceException(Effective, "This day is in the closed period.")
-            : ledger with { ClosedBefore = closed, Effective = date };
+            : ledger with { ClosedBefore = closed, Effective = date, Now = Timestamp.From(today) };
     }
 }

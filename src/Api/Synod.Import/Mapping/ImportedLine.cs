@@ -13,6 +13,9 @@ internal static class ImportedLine
     /// <summary>The key under which a line of a closed period keeps its own day.</summary>
     public const string DayKey = "lineDate";
 
+    /// <summary>True for a key that describes the file: its id, or a note of the console, such as <c>import:file</c>.</summary>
+    public static bool DescribesFile(string key) => key == FileKey || key.StartsWith(FileKey + ":", StringComparison.Ordinal);
+
     /// <summary>The id of a line's transaction after this many undos.</summary>
     public static TransactionId IdAfter(TransactionId id, int undos) => undos == 0 ? id : IdText.Derive(id, $"/{undos + 1}");
 

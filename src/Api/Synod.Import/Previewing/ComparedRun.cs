@@ -5,8 +5,6 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
 {
     private readonly Dictionary<AccountId, bool> _isLimited = [];
 
-    public ImportGuard Guard => guard;
-
     /// <summary>Compares the balances that the import would leave with those that the file states.</summary>
     public Task CompareBalancesAsync(FileTotals totals, EndBalances ends) =>
         totals.CompareAsync(ends.Conclude(), source, ledger, run.BalanceOf);
@@ -25,7 +23,7 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
         {
             var line = row.Transaction!;
             var id = ImportedLine.CurrentId(line.Id, each => found.GetValueOrDefault(each) is { IsUndone: true });
-            if (found.TryGetValue(id, out var known) && ledger.IsLine(known, line))
+            if (found.TryGetValue(id, out var known) && guard.IsLine(known, row))
             {
                 tally.Done(isNew: false);
             }
@@ -36,6 +34,10 @@ internal sealed class ComparedRun(DryRun run, ImportGuard guard, ILedgerLines so
             else if (ledger.ClosedProblem(line.EffectiveAt) is { } why)
             {
                 tally.Refuse(row, ImportLedger.PeriodClosed, why);
+            }
+            else if (line.EffectiveAt > ledger.Now)
+            {
+                tally.Refuse(row, "effective-in-future", "its date is in the future: import the file again later");
             }
             else
             {

@@ -46,7 +46,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
             await compared.CompareBalancesAsync(totals, ends);
         }
 
-        return new Rehearsal(tally, target, Warnings.Join(lines.Warning, compared?.Guard.Warning))
+        return new Rehearsal(tally, target, lines.Warning)
         {
             Totals = totals,
             Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals),

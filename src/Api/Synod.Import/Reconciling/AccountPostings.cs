@@ -45,12 +45,12 @@ internal sealed class AccountPostings(ILedgerLines source, ImportLedger ledger, 
 
     /// <summary>
     /// True if a posting is marked, or was not imported from this account's statements. The file's own ids need no lookup, nor do older
-    /// postings whose amount no line has.
+    /// postings whose amount no line has. It keeps no posting in memory, so it reads a history of any length.
     /// </summary>
     public async Task<bool> HasOthersAsync(
-        DateOnly first, DateOnly last, int maxOlder, Func<TransactionId, bool> isOfFile, Func<BigInteger, bool> hasAmount)
+        DateOnly first, DateOnly last, Func<TransactionId, bool> isOfFile, Func<BigInteger, bool> hasAmount)
     {
-        var candidates = UpTo(first, last, null, maxOlder)
+        var candidates = UpTo(first, last, null, int.MaxValue)
             .Where(line => !isOfFile(line.Id) && (hasAmount(line.Debit * Sign) || ledger.Calendar.DayOf(line.EffectiveAt) >= RecentFrom));
         await foreach (var ids in candidates.Select(line => line.Id).Chunk(Batch))
         {

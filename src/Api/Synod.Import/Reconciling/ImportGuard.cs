@@ -19,6 +19,7 @@ internal sealed class ImportGuard(
     private readonly Overlap _overlap = new(map, file, source, scratch, allowsSimilar);
     private readonly HashSet<AccountId> _opened = [];
     private readonly Dictionary<TransactionId, (Verdict Verdict, TransactionId Posting)> _verdicts = [];
+    private readonly Dictionary<AccountId, string> _uncompared = [];
     private EarlierReading? _earlier;
     private OtherFiles? _others;
     private bool _isJudged = !BankStatement.IsMadeBy(map);
@@ -36,8 +37,9 @@ internal sealed class ImportGuard(
         cli: "match it with `synod reconcile`, or import it with `synod reconcile --book` or --allow-similar",
         form: $"reconcile the file, or {Overlap.Overrule}");
 
-    /// <summary>A warning if some postings were not compared; else null.</summary>
-    public string? Warning { get; private set; }
+    /// <summary>True if the transaction with a line's id is that line. A statement does not say which category its line has.</summary>
+    public bool IsLine(BookedTransaction known, MappedRow row) =>
+        ledger.IsLine(known, row.Transaction!, BankStatement.IsMadeBy(map) ? row.Account : null);
 
     /// <summary>
     /// False if the statement shows that a line of the last batch stands under an id. Outside a closed period, an undo has its line's date.
@@ -137,6 +139,11 @@ internal sealed class ImportGuard(
                 + $"read this file in the same way, undo that import, or {Overlap.Overrule}";
         }
 
+        if (isNew && _uncompared.TryGetValue(row.Account, out var history))
+        {
+            return $"{history}, and one of them may be this line: {Advice}";
+        }
+
         return await _contra.ClaimAsync(row, isNew) is { } half && isNew
             ? $"{half} may be the other half of this transfer: check its accounts, and if it is not, {Overlap.Overrule}"
             : null;
@@ -160,14 +167,9 @@ internal sealed class ImportGuard(
         {
             var books = new AccountPostings(source, ledger, map, account.Key, account.Value.Asset);
             var (_, first, last) = account.Value;
-            if (_contra.MayBeInFile(account.Key)
-                || await books.HasOthersAsync(first, last, MaxOlderPostings, IsOfFile, a => amounts[HashOf(a)]))
+            if (_contra.MayBeInFile(account.Key) || await books.HasOthersAsync(first, last, IsOfFile, a => amounts[HashOf(a)]))
             {
                 shared[account.Key] = books;
-            }
-            else if (books.Warning is { } warning)
-            {
-                Warning = warning;
             }
         });
         if (shared.IsEmpty)
@@ -181,8 +183,11 @@ internal sealed class ImportGuard(
             var books = shared[account.Key];
             var lines = account.DistinctBy(line => line.Id).ToArray();
             await books.ReadAsync(lines, accounts[account.Key].First, accounts[account.Key].Last, null, int.MaxValue, MaxOlderPostings);
-            Warning ??= books.Warning;
             Judge(lines, books);
+            if (books.Warning is { } history)
+            {
+                _uncompared[account.Key] = history;
+            }
         }
 
         static int HashOf(BigInteger amount) => amount.GetHashCode() & (AmountHashes - 1);

@@ -12,7 +12,7 @@ internal static class Marks
 
     /// <summary>The values of some metadata, without marks and without the pairs that an import adds.</summary>
     public static IEnumerable<string> TextsOf(Metadata metadata) => metadata.Pairs
-        .Where(pair => pair.Key is not (ImportedLine.FileKey or ImportedLine.DayKey))
+        .Where(pair => !ImportedLine.DescribesFile(pair.Key) && pair.Key != ImportedLine.DayKey)
         .Where(pair => !pair.Key.StartsWith(Prefix, StringComparison.Ordinal))
         .Select(pair => pair.Value);
 

@@ -12,6 +12,8 @@ internal sealed record PlannedWrite(string Method, string Path, PlannedFields Bo
         {
             OpenAccount open => new("POST", $"/v1/ledgers/{ledger}/accounts", new(
                 open.Id.Value, open.Asset.Value, open.NormalSide == NormalSide.Debit ? "debit" : "credit", open.Overdraft.ToString())),
+            ChangeAccount change => new("PATCH", $"/v1/ledgers/{ledger}/accounts/{Uri.EscapeDataString(change.Id.Value)}", new(
+                Metadata: PairsOf(change.Metadata!, []), Revision: change.Revision)),
             SubmitTransaction submit => new("POST", $"/v1/ledgers/{ledger}/transactions", new(
                 submit.Id.Value, Transfers: [.. submit.Transfers.Select(PlannedTransfer.Of)],
                 Reference: submit.Reference == default ? null : submit.Reference.Value, EffectiveAt: submit.EffectiveAt?.ToString(),

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Synod.Import;
 
 /// <summary>Compares a bank's file with the books (docs/guides/reconcile.md). It writes nothing.</summary>
@@ -7,6 +9,10 @@ namespace Synod.Import;
 /// <param name="most">The most lines, and the most postings, to hold.</param>
 internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choices choices, int most)
 {
+    // The key in an account's metadata under which each save leaves its digest.
+    private const string SaveKey = "reconciled:save";
+    private const int SaveDigestLength = 16;
+
     /// <summary>The result, and its writes as commands.</summary>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
     /// <exception cref="ChoiceException">A choice cannot be carried out.</exception>
@@ -44,7 +50,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
 
         var books = new AccountPostings(source, ledger, map, statement.Account, statement.Asset);
         var date = statement.ClosingDate;
-        var sideWarning = await CheckAccountAsync(books);
+        var account = await ReadAccountAsync(books);
         var bank = choices.Of(ReconcileOption.ClosingBalance) is not { } typed
             ? statement.BalanceOn(date)
             : TypedFigure.Read(ReconcileOption.ClosingBalance, typed, books.Asset);
@@ -57,6 +63,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         var bookings = sheet.Bookings.ConvertAll(booking => booking.Command);
         await CheckFeeAccountsAsync(sheet.FeeAccounts, map, books.Asset);
         var writes = (await AccountsToOpenAsync(bookings, map, books.Asset)).Concat(bookings).Concat(sheet.MarkChanges());
+        writes = Guarded(writes, books.Account, account);
         var report = new ClosingReport(sheet, statement, books, choices, balance, bank);
         var explained = report.Explain();
         var otherNumber = choices.Of(ReconcileOption.AllowSimilar) == "true"
@@ -70,7 +77,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
 
         string?[] warnings =
         [
-            file.Warning, otherNumber, sideWarning,
+            file.Warning, otherNumber, SideWarningOf(account, books),
             tally.Refused > 0 ? $"lines that cannot be read: {tally.Refused.Grouped()}" : null,
             choices.Of(ReconcileOption.ClosingBalance) is null ? statement.Warning : null, books.Warning, report.Warning,
         ];
@@ -102,15 +109,32 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
         }
     }
 
-    // Returns a warning, or null.
-    private async Task<string?> CheckAccountAsync(AccountPostings books) => await source.FindAccountAsync(books.Account) switch
+    // A save begins with a change of the account, at the revision from before its postings were read. So the ledger refuses the second of
+    // two saves that rest on one state. The digest keeps it from taking that one for a retry of the first.
+    private IEnumerable<Command> Guarded(IEnumerable<Command> writes, AccountId id, BookedAccount account)
+    {
+        if (!writes.Any())
+        {
+            return writes;
+        }
+
+        var digest = writes.Select(write => JsonSerializer.Serialize(PlannedWrite.Of(ledger.Name, write), PreviewJson.Default.PlannedWrite))
+            .Aggregate($"{account.Revision}", (earlier, request) => IdText.Digest(earlier + request));
+        var metadata = account.Metadata.With(SaveKey, digest[..SaveDigestLength]);
+        return writes.Prepend(new ChangeAccount(id, account.Revision) { Metadata = metadata });
+    }
+
+    private static string? SideWarningOf(BookedAccount account, AccountPostings books) =>
+        (account.Side == NormalSide.Debit) == (books.Sign > 0)
+            ? null
+            : $"'{books.Account}' has another normal side than in the mapping, so its amounts are shown with the opposite sign";
+
+    private async Task<BookedAccount> ReadAccountAsync(AccountPostings books) => await source.FindAccountAsync(books.Account) switch
     {
         null => throw new ChoiceException(ReconcileOption.Account, $"The mapping's account '{books.Account}' is not in the ledger."),
         var (asset, _) when asset != books.Asset =>
             throw new ChoiceException(ReconcileOption.Account, $"'{books.Account}' holds {asset}, but the file is in {books.Asset}."),
-        var (_, side) when (side == NormalSide.Debit) != (books.Sign > 0) =>
-            $"'{books.Account}' has another normal side than in the mapping, so its amounts are shown with the opposite sign",
-        _ => null,
+        var account => account,
     };
 
     private async Task CheckFeeAccountsAsync(IEnumerable<AccountId> accounts, ImportMap map, Asset asset)

@@ -10,7 +10,7 @@ namespace Synod.Import;
 /// <param name="Matches">The matches of the file's lines, and the cleared postings.</param>
 /// <param name="OpenLines">The lines without a match or a proposal.</param>
 /// <param name="OpenPostings">The postings without a match or a proposal.</param>
-/// <param name="Writes">The requests that save it, marks last.</param>
+/// <param name="Writes">The requests that save it: the change of the account first, and marks last.</param>
 /// <param name="Statement">The way from the books' balance to the bank's.</param>
 /// <param name="Warning">Warnings, one a line.</param>
 internal sealed record Reconciliation(

@@ -17,8 +17,8 @@ internal interface ILedgerLines
     /// <summary>The transactions whose metadata has a pair.</summary>
     IAsyncEnumerable<BookedTransaction> FindMarkedAsync(string key, string value);
 
-    /// <summary>An account's terms; null if there is no such account.</summary>
-    Task<(Asset Asset, NormalSide Side)?> FindAccountAsync(AccountId account);
+    /// <summary>An account; null if there is none with this id.</summary>
+    Task<BookedAccount?> FindAccountAsync(AccountId account);
 
     /// <summary>The asset with which the chart opens an account on its first use; null if the chart does not open it.</summary>
     Task<Asset?> FindChartAssetAsync(AccountId account);
@@ -28,6 +28,16 @@ internal interface ILedgerLines
 
     /// <summary>An account's debits less its credits, of all postings that are effective before a time.</summary>
     Task<BigInteger> ReadDebitAsync(AccountId account, Timestamp before);
+}
+
+/// <summary>An account of the ledger.</summary>
+internal sealed record BookedAccount(Asset Asset, NormalSide Side)
+{
+    /// <summary>Its newest metadata; empty if that was erased.</summary>
+    public Metadata Metadata { get; init; } = Metadata.None;
+
+    /// <summary>How often it was changed.</summary>
+    public int Revision { get; init; }
 }
 
 /// <summary>A posting on an account's statement.</summary>

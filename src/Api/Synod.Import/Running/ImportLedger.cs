@@ -13,6 +13,9 @@ internal sealed record ImportLedger(LedgerName Name, LedgerCalendar Calendar, Ti
     /// <summary>Its shards. A ledger that an import creates has one.</summary>
     public ShardLayout Layout { get; init; } = new(1);
 
+    /// <summary>The service's time, after which no line can be dated; null if it is not known.</summary>
+    public Timestamp? Now { get; init; }
+
     /// <summary>A refusal's detail, followed by the advice that avoids the refusal, if there is one.</summary>
     public static string Advise(string problem, string detail) => problem != PeriodClosed ? detail : detail + Wording.Of(
         cli: " --effective DATE gives it a date in the open period.", form: " Enter a date in the open period for such lines.");
@@ -35,10 +38,16 @@ internal sealed record ImportLedger(LedgerName Name, LedgerCalendar Calendar, Ti
     /// True if a transaction matches a line, regardless of its metadata. Layouts differ in the time of day, and a line of a closed period
     /// may have been given a later date.
     /// </summary>
-    public bool IsLine(BookedTransaction known, SubmitTransaction line) =>
-        known.Transfers.SequenceEqual(line.Transfers) && known.Reference == line.Reference.Value
-        && (line.EffectiveAt is not { } date || (known.EffectiveAt is { } booked
-            && (Calendar.DayOf(booked) == Calendar.DayOf(date) || (date < ClosedBefore && booked > date))));
+    /// <param name="own">The account of the line's statement, to ignore the other accounts; null to compare them too.</param>
+    public bool IsLine(BookedTransaction known, SubmitTransaction line, AccountId? own = null)
+    {
+        return known.Transfers.Select(Compared).SequenceEqual(line.Transfers.Select(Compared)) && known.Reference == line.Reference.Value
+            && (line.EffectiveAt is not { } date || (known.EffectiveAt is { } booked
+                && (Calendar.DayOf(booked) == Calendar.DayOf(date) || (date < ClosedBefore && booked > date))));
+
+        (AccountId?, AccountId?, Amount) Compared(Transfer transfer) => (Kept(transfer.Debit), Kept(transfer.Credit), transfer.Amount);
+        AccountId? Kept(AccountId account) => own is null || account == own ? account : null;
+    }
 }
 
 /// <summary>Days of a ledger.</summary>

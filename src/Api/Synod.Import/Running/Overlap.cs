@@ -185,7 +185,7 @@ internal sealed class Overlap(ImportMap map, MappedFile file, ILedgerLines ledge
     }
 
     private static HashSet<string> KeysOf(Metadata metadata) =>
-        [.. metadata.Pairs.Select(p => p.Key).Where(k => k != ImportedLine.FileKey)];
+        [.. metadata.Pairs.Select(p => p.Key).Where(k => !ImportedLine.DescribesFile(k))];
 
     // Spreadsheets drop the seconds, and some layouts the whole time.
     private bool HasOtherTime(Timestamp one, Timestamp other)
