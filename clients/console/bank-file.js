@@ -4,7 +4,9 @@
 import { isRelayed, path, send } from './api.js';
 import { button, dropZone, field, form, h, InputError, save, valuesOf } from './dom.js';
 import { accountField, rows } from './fields.js';
-import { count } from './format.js';
+import { count, counted } from './format.js';
+import { accountsOf } from './lookup.js';
+import { DEFAULT_ACCOUNT, recall, RECALLED, REMEMBERED } from './remembered.js';
 import { list, slices } from './table.js';
 
 const MOST_BYTES = 16 << 20;
@@ -28,21 +30,36 @@ export const confirmation = ({ summary }) => summary && h('div.note.warning', h(
   h('p', 'Nothing proves this new mapping. Compare these sums with the bank’s statement, or enter its closing balance above.'));
 
 /**
+ * Asks the service for a preview. A file is read like the last one of its account, and is in that account's currency if it names none.
  * @param {Page} page
  * @param {'imports' | 'reconciliations'} kind
  * @param {File} file
- * @param {string[][]} parts Names and values.
+ * @param {URLSearchParams} answers They get the account's memory.
+ * @param {string[][]} options The names and values of the route's own parts.
  */
-export async function previewOf({ ledger, signal }, kind, file, parts) {
+export async function previewOf({ ledger, signal }, kind, file, answers, options) {
   if (file.size > MOST_BYTES) {
     throw new InputError('The console takes a file of at most 16 MiB. Use the CLI for larger files.');
   }
 
-  const body = new FormData();
-  parts.forEach(([name, value]) => body.append(name, value));
-  body.append('file', await contentOf(file), file.name);
-  return send('POST', path(ledger.name, kind, 'preview'), body, signal);
+  /** @param {string[][]} parts */
+  async function read(parts) {
+    const body = new FormData();
+    [...parts, ...options].forEach(([name, value]) => body.append(name, value));
+    body.append('file', await contentOf(file), file.name);
+    return send('POST', path(ledger.name, kind, 'preview'), body, signal);
+  }
+
+  await recall(ledger.name, answers);
+  const [mapping, id] = [answers.get(REMEMBERED), answers.get('account') ?? DEFAULT_ACCOUNT];
+  const given = mapping === null ? [...answers].filter(([name]) => name !== RECALLED) : [['mapping', mapping]];
+  const plan = await read(given);
+  const account = lacksCurrency(plan) && (await accountsOf(ledger.name, [id])).get(id);
+  return account ? read([...given, ['asset', account.asset]]) : plan;
 }
+
+/** @param {Reading} plan */
+const lacksCurrency = plan => plan.questions.some(({ text }) => text.startsWith('Which currency are the amounts in?'));
 
 /**
  * A file as it was when it was chosen. A browser refuses to read a file again after it has changed on disk.
@@ -104,15 +121,16 @@ export function questions(plan, answers, retry, edited) {
  * @returns {{element: HTMLElement, edited: Edited}}
  */
 export function settings(ledger, plan, answers, retry) {
-  const mapping = plan?.mapping ?? answers.get('mapping') ?? '';
-  const kept = [...answers].filter(([name]) => plan !== null && !['account', 'encoding', 'category', 'mapping'].includes(name));
+  const mapping = plan?.mapping ?? answers.get('mapping') ?? answers.get(REMEMBERED) ?? '';
+  const kept = [...answers].filter(([name]) => name === RECALLED
+    || (plan !== null && !['account', 'encoding', 'category', 'mapping', REMEMBERED].includes(name)));
   /** @param {URLSearchParams} values */
-  const named = values => new URLSearchParams([...kept, ['account', values.get('account') ?? 'bank'],
+  const named = values => new URLSearchParams([...kept, ['account', values.get('account') ?? DEFAULT_ACCOUNT],
     ...[...values].filter(([name]) => name === 'encoding'),
     ...values.getAll('row').map(row => ['category', `${values.get(`text${row}`) ?? ''}=${values.get(`to${row}`) ?? ''}`])
       .filter(([, category]) => category !== '=')]);
   const naming = form('form.stack', values => retry(named(values)),
-    accountField(ledger, 'Ledger account of this bank file', { name: 'account', value: answers.get('account') ?? 'bank' }),
+    accountField(ledger, 'Ledger account of this bank file', { name: 'account', value: answers.get('account') ?? DEFAULT_ACCOUNT }),
     field('Encoding, if it is not UTF-8', { name: 'encoding', value: answers.get('encoding'), placeholder: 'e.g. windows-1252' }),
     rows('category', answers.getAll('category').map(one => one.split(/=(?=[^=]*$)/)), (row, [text, account]) => [
       field('Lines that contain', { name: `text${row}`, value: text, required: true, placeholder: 'e.g. rent' }),
@@ -127,7 +145,8 @@ export function settings(ledger, plan, answers, retry) {
   const shown = () => [named(valuesOf(naming)), valuesOf(writing)];
   const before = shown().map(String);
   return {
-    element: h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'), naming, writing),
+    element: h('div', answers.has(REMEMBERED) && rememberedNote(answers, retry),
+      h('details.settings', { open: plan === null }, h('summary', 'Account, categories and mapping'), naming, writing)),
     edited() {
       const changed = shown().filter((values, i) => String(values) !== before[i]);
       if (changed.length > 1) {
@@ -143,6 +162,19 @@ export function settings(ledger, plan, answers, retry) {
       return changed[0] ?? null;
     },
   };
+}
+
+/**
+ * Offers the way on if the bank has changed its layout, or if an earlier answer was wrong.
+ * @param {URLSearchParams} answers
+ * @param {(answers: URLSearchParams) => void} retry
+ */
+function rememberedNote(answers, retry) {
+  const { length } = answers.getAll('category');
+  const anew = new URLSearchParams([...answers].filter(([name]) => ['account', 'category', RECALLED].includes(name)));
+  return h('p', 'This file is read with the last mapping of ', h('b', answers.get(RECALLED)),
+    length > 0 && ` and its ${counted(length, 'category', 'categories')}`, '. ',
+    button('Find a new mapping', () => retry(anew), 'button.small'));
 }
 
 /**

@@ -89,7 +89,8 @@ export async function carryOut(deed, isRepeat, report) {
  */
 function together(writes, from) {
   const next = writes.slice(from, from + MARKS_AT_ONCE);
-  const end = next.findIndex((write, i) => write.method !== 'PATCH' || next.findIndex(other => other.address === write.address) < i);
+  const isMark = (/** @type {Write} */ { method, address }) => method === 'PATCH' && address.includes('/transactions/');
+  const end = next.findIndex((write, i) => !isMark(write) || next.findIndex(other => other.address === write.address) < i);
   return end < 0 ? next : next.slice(0, Math.max(end, 1));
 }
 

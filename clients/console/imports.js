@@ -2,33 +2,40 @@
 // A ledger's recent imports: the accounts that they went to, and their undo.
 
 import { undoImport } from './actions/undo.js';
-import { ask, path, Problem, withQuery } from './api.js';
+import { ask, path, Problem, send, withQuery } from './api.js';
 import { action } from './dialog.js';
 import { form, h, InputError } from './dom.js';
 import { accountField } from './fields.js';
-import { date, time } from './format.js';
+import { count, date, time } from './format.js';
+import { unbroken } from './links.js';
 import { statementAccount } from './payment.js';
 import { table } from './table.js';
 
 const MOST_READ = 200;
 const MOST_SHOWN = 10;
 
-// An application's payments may fill the newest page of a ledger, but not that of the accounts which suggested mappings use.
-const SOURCES = [null, 'income', 'expenses'];
+// The console's own imports are found by an index. Those of the CLI are among the newest postings: an application's payments may fill
+// that page of a ledger, but not that of the accounts which suggested mappings use.
+const SOURCES = [{ 'metadata.import:by': 'console' }, {}, { account: 'income' }, { account: 'expenses' }];
+
+/** @type {(ledger: string, id: string, name: string, lines: number) => Promise<unknown>} Notes an import on its last transaction. */
+export const noteImport = (ledger, id, name, lines) => send('PATCH', path(ledger, 'transactions', id),
+  { metadata: { 'import:by': 'console', 'import:file': name, 'import:lines': String(lines) } });
 
 /**
- * The newest transaction of each recent file that is not undone, the newest first.
+ * The last transaction of each recent import that is not undone, the newest first.
  * @param {Page} page
  * @returns {Promise<Api.Transaction[]>}
  */
 export async function recentImports({ ledger, signal }) {
-  const pages = await Promise.all(SOURCES.map(account =>
-    ask(withQuery(path(ledger.name, 'transactions'), { account, limit: MOST_READ }), signal)
+  const pages = await Promise.all(SOURCES.map(filter =>
+    ask(withQuery(path(ledger.name, 'transactions'), { ...filter, limit: MOST_READ }), signal)
       .catch(error => error instanceof Problem && error.status === 404 ? { transactions: [] } : Promise.reject(error))));
   const lines = pages.flatMap((/** @type {Api.TransactionList} */ one) => one.transactions)
     .filter(one => one.metadata?.import && one.reversedBy === null)
     .sort((one, other) => other.timestamp.localeCompare(one.timestamp));
-  return [...Map.groupBy(lines, one => one.metadata?.import).values()].map(([newest]) => newest);
+  return [...Map.groupBy(lines, one => one.metadata?.import).values()]
+    .map(all => all.find(one => one.metadata?.['import:by']) ?? all[0]);
 }
 
 /** @param {Api.Transaction[]} imports */
@@ -42,7 +49,9 @@ export const importList = (page, imports) => imports.length > 0 && [
   h('h2', 'Recent imports'),
   table('table.stacked', [
     ['Imported', 'name', one => time(one.timestamp)],
-    ['Account', '', one => statementAccount(one) ?? '—'],
+    ['File', '', one => h('bdi', one.metadata?.['import:file'] ?? '—')],
+    ['Account', '', one => unbroken(statementAccount(one) ?? '—')],
+    ['New lines', 'number', ({ metadata }) => Number(metadata?.['import:lines']) ? count(Number(metadata?.['import:lines'])) : '—'],
     ['Last line', 'date', one => one.effectiveAt && date(one.effectiveAt)],
     ['Undo', '', one => action(page, 'Undo this import', () => undoImport(page.ledger.name, one))],
   ], imports.slice(0, MOST_SHOWN)),

@@ -20,6 +20,9 @@ export const toAccount = (ledger, id, dates = {}) => h('a', { href: withQuery(pa
  */
 export const toTransaction = (ledger, id) => h('a', { href: path(ledger, 'transactions', id) }, id);
 
+/** @param {string} id In a table, it keeps its width beside a long text. */
+export const unbroken = id => h('span.unbroken', id);
+
 /** @param {string} id The ledger puts an id into those of its settlement and its corrections, if it leaves room. */
 export const canBeLinked = id => id.length <= 107;
 

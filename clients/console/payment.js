@@ -103,7 +103,7 @@ export function total(transaction) {
  * The pairs of metadata without those that importing and reconciling add.
  * @param {Record<string, string> | null | undefined} metadata
  */
-export const ownPairs = metadata => Object.entries(metadata ?? {}).filter(([key]) => !/^(import$|reconciled(:|$))/.test(key));
+export const ownPairs = metadata => Object.entries(metadata ?? {}).filter(([key]) => !/^(import|reconciled)(:|$)/.test(key));
 
 /** @param {{reference?: string | null, originalReference?: string | null, metadata?: Record<string, string> | null}} transaction */
 export const textOf = ({ reference, originalReference, metadata }) =>

@@ -4,9 +4,10 @@
 import { path } from '../api.js';
 import { warning } from '../bank-file.js';
 import { fact, h, InputError } from '../dom.js';
-import { amount, count, counted, date } from '../format.js';
+import { amount, count, counted, date, dayOf, period } from '../format.js';
 import { transactionsOf } from '../lookup.js';
 import { movesOf } from '../payment.js';
+import { TOO_LARGE, withMapping } from '../remembered.js';
 import { table } from '../table.js';
 import { COUNTING, passing } from './past-limits.js';
 import { batch, preview, transfers, unlessApart } from './preview.js';
@@ -33,17 +34,20 @@ function duplicatesOf({ matches, openPostings }) {
  * @param {object} page
  * @param {Child} page.summary The way from the books' balance to the bank's.
  * @param {number} page.ticked How many items are selected, without a choice.
+ * @param {URLSearchParams} page.answers Those from which the mapping was made.
  * @param {() => Promise<true>} page.requireCurrent It rejects if the books no longer give this result.
  * @returns {Action}
  */
-export function saving(ledger, result, { summary, ticked, requireCurrent }) {
+export function saving(ledger, result, { summary, ticked, answers, requireCurrent }) {
   const { statement } = result;
   if (!statement || result.writes.length === 0) {
     throw new InputError(statement ? 'With your changes, there is nothing to save.' : 'Answer the questions on the page first.');
   }
 
-  const writes = result.writes.map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
-  if (writes.some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
+  // The first request changes the account, so that the ledger refuses the second of two saves at one instant.
+  const [guard, ...writes] = result.writes
+    .map(one => ({ method: one.method, address: one.path.slice('/v1'.length), body: Object(one.body) }));
+  if ([guard, ...writes].some(({ address }) => !new URL(address, location.origin).pathname.startsWith(`${path(ledger)}/`))) {
     throw new Error('The service proposed a change outside this ledger. Nothing was saved.');
   }
 
@@ -66,22 +70,37 @@ export function saving(ledger, result, { summary, ticked, requireCurrent }) {
         await preview(batch(ledger, items.slice(0, MOST_PREVIEWED))).catch(unlessApart);
       }
 
+      const metadata = await withMapping(guard.body.metadata, result.mapping, answers);
+      const first = metadata === null ? guard : { ...guard, body: { ...guard.body, metadata } };
       return {
-        label: `Save ${counted(writes.length, 'change')}`, writes: writes.map(flagged),
+        label: `Save ${counted(writes.length, 'change')}`, writes: [first, ...writes.map(flagged)],
         inPart: 'Only some changes were saved. Save again to finish.',
         shown: [
           ticked > 0 && warning(`This does not save your selection of ${counted(ticked, 'item')}. Cancel, and press its button first.`),
           warning(duplicatesOf(result).map(one => `Line ${one.bookedTwiceWith} may be in the books already, as ${one.id}.`).join(' ')),
+          metadata === null && warning(TOO_LARGE),
           note,
           summary,
           h('dl.facts.large', Object.entries(counts).map(([name, { length }]) => length > 0 && fact(name, count(length)))),
           booked.length > 0 && transfers(booked.flatMap(one => one.body.transfers).map(one => ({ ...one, asset: statement.asset }))),
+          substituteDate(booked, reversed, originals),
           opened.length > 0 && h('p', 'New accounts: ', opened.map(one => one.body.id).join(', ')),
           originals.length > 0 && reversals(originals),
         ],
       };
     },
   };
+}
+
+/** @type {(booked: Proposed[], reversed: Proposed[], originals: Api.Transaction[]) => Child} */
+function substituteDate(booked, reversed, originals) {
+  const dates = new Map(originals.map(one => [one.id, one.effectiveAt]));
+  const moved = [
+    ...booked.filter(one => one.body.metadata?.lineDate),
+    ...reversed.filter(one => dayOf(one.body.effectiveAt) !== dayOf(dates.get(originalOf(one)) ?? one.body.effectiveAt)),
+  ];
+  return moved.length > 0
+    && h('p', `${counted(moved.length, 'booking')} of closed months will be dated ${period(dayOf(moved[0].body.effectiveAt))}.`);
 }
 
 /** @param {Api.Transaction[]} originals */

@@ -2,20 +2,26 @@
 // Reverses the transactions of an imported file, with the ids and dates of `synod import undo` (docs/guides/import.md, "Undo").
 
 import { hex } from '../../verify/proof.js';
-import { ask, path, withQuery } from '../api.js';
-import { refused } from '../dialog.js';
+import { ask, path, Problem, withQuery } from '../api.js';
 import { h } from '../dom.js';
 import { dateField } from '../fields.js';
-import { count, counted, period } from '../format.js';
+import { count, counted, dayOf, period } from '../format.js';
 import { allTransactions, chunks } from '../lookup.js';
-import { reversed, sidesOf, statementAccount } from '../payment.js';
+import { byPair, movesOf, reversed, sidesOf, statementAccount, textOf, totalText } from '../payment.js';
+import { detailOf } from '../refusals.js';
 import { passing } from './past-limits.js';
-import { balances, batch, resultsOf, unlessApart } from './preview.js';
+import { balances, batch, preview, resultsOf, unlessApart } from './preview.js';
 import { unrefunded } from './refundable.js';
 
 const MOST = 10_000;
 const AT_ONCE = 500;
+const MOST_NAMED = 3;
+
+// The refusals of a sum of reversals that some of the reversals would get too.
+const OF_ANY_TRANSFER = ['insufficient-funds', 'account-frozen', 'account-closed', 'period-closed'];
 const [ID_LENGTH, DIGEST_LENGTH] = [128, 32];
+
+/** @typedef {{original: Api.Transaction, item: object}} Reversal */
 
 /**
  * @param {string} ledger
@@ -43,26 +49,68 @@ export async function undoImport(ledger, shown) {
         id: await undoOf(one.id), reverses: one.id, moves: reversed(await unrefunded(ledger, one)),
         effectiveAt: isClosed(one) ? values.get('date') : one.effectiveAt === one.timestamp ? null : one.effectiveAt,
       })));
-      const reversals = undos.map(({ id, reverses, effectiveAt }) => ({ transaction: reverses, id, effectiveAt }));
-      const { flag, note } = await passing(ledger, undos.flatMap(one => one.moves).map(one => one.debit));
-      const items = reversals.map(reversal => ({ reverse: { ...reversal, ...flag } }));
-      const writes = chunks(items, AT_ONCE).map(some => batch(ledger, some, false));
-      const results = await resultsOf(writes[0]).catch(unlessApart) ?? [];
+      const moves = undos.flatMap(one => one.moves);
+      const { flag, note } = await passing(ledger, moves.map(one => one.debit));
+      const reversals = undos.map(({ id, reverses, effectiveAt }, i) =>
+        ({ original: left[i], item: { reverse: { transaction: reverses, id, effectiveAt, ...flag } } }));
+      const together = reversals.length > AT_ONCE ? null : await inOneStep(ledger, reversals).catch(unlessApart);
+      if (together === null) {
+        await checkSum(ledger, moves, { effectiveAt: values.get('date'), ...flag });
+      }
+
+      const writes = together ? [together.write] : chunks(reversals.map(one => one.item), AT_ONCE).map(some => batch(ledger, some, false));
       const own = undos.find(one => one.reverses === shown.id) ?? undos[0];
       return {
         label: `Reverse ${counted(left.length, 'transaction')}`, isGrave: true, to: path(ledger, 'transactions', own.id), expected: [own],
-        writes, goesOn: true, inPart: 'The ledger refused these reversals. All others succeeded.',
+        writes, goesOn: together === null, inPart: 'The ledger refused these reversals. All others succeeded.',
         shown: [
           h('p', 'This reverses each transaction of the file, on its own date if that month is open. You can then import again.'),
           values.has('date') && h('p', `Those in closed months are reversed on ${period(values.get('date') ?? '')}.`),
           sharing,
           note,
-          refused(results.flatMap(one => one.problem ?? [])),
-          await balances(ledger, undos.flatMap((one, i) => results[i]?.problem ? [] : one.moves), writes.length === 1 ? results : []),
+          await balances(ledger, moves, together?.results ?? []),
         ],
       };
     },
   };
+}
+
+/**
+ * An atomic request for all reversals, and its preview. One that is refused goes behind the others, which may provide its funds.
+ * @param {string} ledger
+ * @param {Reversal[]} reversals
+ * @returns {Promise<{write: Write, results: Api.Results['results']}>} It rejects, and names the lines, if some stay refused.
+ */
+async function inOneStep(ledger, reversals, refusedBefore = Infinity) {
+  const items = reversals.map(one => one.item);
+  const results = await resultsOf(batch(ledger, items, false));
+  const refused = results.flatMap(({ problem }, i) => problem ? [{ ...reversals[i], problem }] : []);
+  if (refused.length === 0) {
+    return { write: batch(ledger, items), results };
+  }
+
+  if (refused.length < refusedBefore) {
+    return inOneStep(ledger, [...reversals.filter((_, i) => !results[i].problem), ...refused], refused.length);
+  }
+
+  const named = refused.slice(0, MOST_NAMED).map(({ original, problem }) => `${lineOf(original)}: ${detailOf(problem)}`);
+  throw Object.assign(new Error([...named, 'Nothing was reversed.'].join(' ')),
+    { title: `The ledger would refuse ${count(refused.length)} of ${counted(reversals.length, 'reversal')}` });
+}
+
+/** @param {Api.Transaction} line */
+const lineOf = line => `‘${textOf(line) || line.id}’, ${totalText(movesOf(line))} on ${period(dayOf(line.effectiveAt ?? line.timestamp))}`;
+
+/**
+ * The ledger cannot preview so many reversals, or those of several shards. So it previews their sum as one transaction.
+ * @param {string} ledger
+ * @param {Move[]} moves
+ * @param {object} fields Further fields of that transaction.
+ */
+function checkSum(ledger, moves, fields) {
+  const transfers = byPair(moves).map(({ debit, credit, amount }) => ({ debit, credit, amount }));
+  return preview(batch(ledger, [{ submit: { id: 'console:preview', transfers, ...fields } }])).catch(error =>
+    error instanceof Problem && error.status < 500 && !OF_ANY_TRANSFER.some(type => error.is(type)) ? null : Promise.reject(error));
 }
 
 /**

@@ -21,7 +21,7 @@ import { grants } from '../grants.js';
 import { debitNormalNotice, extraOf, limitName, limitTag, roomOf, termsText } from '../limits.js';
 import { datesOf, datesText, kindTag, named, toAccount, toAccounts, toTransaction } from '../links.js';
 import { namesOf, transactionsOf } from '../lookup.js';
-import { textOf } from '../payment.js';
+import { ownPairs, textOf } from '../payment.js';
 import { periodPicker, pickedPeriod } from '../periods.js';
 import { list, table } from '../table.js';
 import { proofPath, prove } from '../trust.js';
@@ -72,7 +72,7 @@ function head(page, shown) {
       fact('Available', amount(shown.available, asset)),
       reserved > 0n && fact('Reserved', h(rights.readsAll ? 'a' : 'span', { href: rights.readsAll && pending }, amount(reserved, asset))),
       fact('Normal side', normalSide), fact('Overdraft', overdraftOf(shown)), fact('Opened', time(shown.openedAt)),
-      metadata === null ? fact('Metadata', 'erased') : Object.entries(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
+      metadata === null ? fact('Metadata', 'erased') : ownPairs(metadata).map(([key, value]) => key !== 'name' && fact(key, value))),
     h('p.actions',
       rights.writes && status !== 'closed' && [
         normalSide === 'credit' && action(page, 'Give credit', made => giveCredit(page.ledger, shown, made), 'button.primary'),

@@ -9,12 +9,15 @@ import { amount, count, counted, date, today } from '../format.js';
 import { conflicts, overdrafts, withNames } from '../import-accounts.js';
 import { book } from '../import-sending.js';
 import { accountQuestion, accountsOfImports, importList, recentImports } from '../imports.js';
-import { accountsOf, existingAccounts } from '../lookup.js';
+import { unbroken } from '../links.js';
+import { existingAccounts } from '../lookup.js';
 import { textOf } from '../payment.js';
 import { list, slices } from '../table.js';
 
 const MOST_FIGURES = 20;
 const FIGURES = ['net-change', 'closing-balance', 'money-in', 'money-out'];
+
+/** @import { Source } from '../import-sending.js' */
 
 /**
  * The control totals that the user typed, and the preview for which they were typed.
@@ -64,30 +67,21 @@ export function importing(page) {
 }
 
 /**
- * Asks the service for a preview. A file that names no currency is in that of its account.
+ * Asks the service for a preview, with the user's names for its accounts.
  * @param {Page} page
  * @param {File} file
- * @param {Input} input It gets that currency as an answer.
+ * @param {Input} input
  * @returns {Promise<Api.ImportPreview>}
  */
 async function planOf(page, file, input) {
   const { answers, names = {} } = input;
-  const plan = unconfirmed(await previewOf(page, 'imports', file, partsOf(input)));
-  const id = answers.get('account');
-  if (id !== null && !answers.has('asset') && plan.questions.some(({ text }) => text.startsWith('Which currency are the amounts in?'))) {
-    const account = (await accountsOf(page.ledger.name, [id])).get(id);
-    if (account !== undefined) {
-      answers.set('asset', account.asset);
-      return planOf(page, file, input);
-    }
-  }
-
+  const plan = unconfirmed(await previewOf(page, 'imports', file, answers, optionsOf(input)));
   if (plan.questions.length > 0 || Object.keys(names).length === 0) {
     return plan;
   }
 
   const edited = new URLSearchParams({ mapping: withNames(plan.mapping, names) });
-  return { ...await previewOf(page, 'imports', file, partsOf({ ...input, answers: edited })), remarks: plan.remarks };
+  return { ...await previewOf(page, 'imports', file, edited, optionsOf(input)), remarks: plan.remarks };
 }
 
 /**
@@ -95,7 +89,10 @@ async function planOf(page, file, input) {
  * @param {Api.ImportPreview} plan
  * @returns {Api.ImportPreview}
  */
-const unconfirmed = plan => plan.summary ? { ...plan, mapping: plan.mapping.replace(/^( *"confirmed": )true/m, '$1false') } : plan;
+const unconfirmed = plan => plan.summary ? { ...plan, mapping: withConfirmed(plan.mapping, false) } : plan;
+
+/** @type {(mapping: string, isConfirmed: boolean) => string} */
+const withConfirmed = (mapping, isConfirmed) => mapping.replace(/^( *"confirmed": )(true|false)/m, `$1${isConfirmed}`);
 
 /**
  * Shows a preview. Each of its buttons uses the fields of all its forms.
@@ -154,7 +151,8 @@ function preview(page, result, file, input, notice) {
 
   const content = (/** @type {Api.ImportPreview} */ plan) => plan.questions.length > 0
     ? questions(plan, answers, retry, () => typed.edited())
-    : answered(page, result, plan, { allow, rename, reconcile, refresh, checking }, { notice, countsLimits: input.countsLimits });
+    : answered(page, result, plan, { allow, rename, reconcile, refresh, checking },
+      { notice, countsLimits: input.countsLimits, source: { name: file.name, mapping: withConfirmed(plan.mapping, true), answers } });
 
   /** @param {Error} error */
   const failed = error => [refusal(error), allowed.effective && closedMonths('Lines in closed months', allow, allowed.effective)];
@@ -177,9 +175,9 @@ function preview(page, result, file, input, notice) {
  * @param {(plan: Api.ImportPreview) => unknown} actions.reconcile
  * @param {(plan: Api.ImportPreview) => Promise<boolean>} actions.refresh
  * @param {(plan: Api.ImportPreview) => Child} actions.checking
- * @param {{notice?: string, countsLimits?: boolean}} state
+ * @param {{notice?: string, countsLimits?: boolean, source: Source}} state
  */
-async function answered(page, result, plan, { allow, rename, reconcile, refresh, checking }, { notice, countsLimits }) {
+async function answered(page, result, plan, { allow, rename, reconcile, refresh, checking }, { notice, countsLimits, source }) {
   const known = await existingAccounts(page.ledger, plan.accounts.map(one => one.id));
   const conflict = conflicts(page.ledger.name, plan, known, rename);
   if (conflict !== null) {
@@ -192,7 +190,7 @@ async function answered(page, result, plan, { allow, rename, reconcile, refresh,
   const counting = countingBox(plan, countsLimits);
   return [
     destination(plan, known, result), obstacles(plan, () => reconcile(plan), allow), overdrafts(page, plan, known, () => allow({})),
-    verdicts, planned(page, plan, { refresh, revoke }, notice, counting),
+    verdicts, planned(page, plan, { refresh, revoke }, { notice, counting, source }),
   ];
 }
 
@@ -204,7 +202,8 @@ async function answered(page, result, plan, { allow, rename, reconcile, refresh,
  * @param {[Input, Input]} inputs That of the preview, and that of the fields now.
  */
 async function whyStale(page, file, plan, [before, now]) {
-  if (JSON.stringify(partsOf(now)) !== JSON.stringify(partsOf(before))) {
+  const asText = (/** @type {Input} */ input) => JSON.stringify([...input.answers, ...optionsOf(input)]);
+  if (asText(now) !== asText(before)) {
     return 'Nothing is imported yet. The preview now has your changes';
   }
 
@@ -261,10 +260,10 @@ const refusal = error =>
   failure(error, error instanceof Problem && error.paths.some(one => FIGURES.includes(one)) ? 'The control total does not fit' : undefined);
 
 /**
- * The parts of a preview's form. The figure of a file's only account has no name, so it still applies if the account is renamed.
+ * The options of a preview. The figure of a file's only account has no name, so it still applies if the account is renamed.
  * @param {Input} input
  */
-function partsOf({ answers, allowed, control }) {
+function optionsOf({ allowed, control }) {
   const values = control?.values ?? new URLSearchParams();
   const figures = control?.plan.checks?.flatMap(({ account }, i, all) => ['figure', 'money-in', 'money-out']
     .filter(name => values.has(`${name}${i}`))
@@ -273,7 +272,7 @@ function partsOf({ answers, allowed, control }) {
     ]));
 
   // The page shows what a new mapping would book, and the user confirms that with the main button.
-  return [...answers, ...Object.entries(allowed), ...figures ?? [], ['yes', 'true']];
+  return [...Object.entries(allowed), ...figures ?? [], ['yes', 'true']];
 }
 
 /**
@@ -285,7 +284,7 @@ function partsOf({ answers, allowed, control }) {
 function checks({ checks: all = [] }, signal, offer) {
   return all.length > 0 && [
     list('table', [
-      ['Account', 'name', one => one.account],
+      ['Account', 'name', one => unbroken(one.account)],
       ['Net change', 'number', one => amount(one.netChange, one.asset)],
       ['Balance after', 'number wide', one => one.ledgerBalance ? amount(one.ledgerBalance, one.asset) : '—'],
       ['Check', '', one => one.checkedBy ? one.detail : h('strong', one.detail)],
@@ -359,10 +358,9 @@ function closedMonths(title, allow, tried) {
  * @param {object} actions
  * @param {(plan: Api.ImportPreview) => Promise<boolean>} actions.refresh Returns true if it has replaced a preview that is out of date.
  * @param {(refused: number) => void} actions.revoke Takes the checks back.
- * @param {string | undefined} notice
- * @param {HTMLElement | null} counting
+ * @param {{notice?: string, counting: HTMLElement | null, source: Source}} state
  */
-function planned(page, plan, { refresh, revoke }, notice, counting) {
+function planned(page, plan, { refresh, revoke }, { notice, counting, source }) {
   const { signal } = page;
   const progress = h('div', { role: 'status' }, notice && plan.new > 0 && h('div.note', h('p', notice)));
   const own = new Set(plan.checks?.map(one => one.account));
@@ -378,7 +376,7 @@ function planned(page, plan, { refresh, revoke }, notice, counting) {
       return;
     }
 
-    const refused = await book(page, plan, progress, counting !== null && !values.has('countLimits'));
+    const refused = await book(page, plan, source, progress, counting !== null && !values.has('countLimits'));
     start.remove();
     if (refused > 0) {
       revoke(refused);
@@ -404,8 +402,8 @@ function planned(page, plan, { refresh, revoke }, notice, counting) {
       ['Line', 'name', one => count(one.line)],
       ['Date', 'date', one => one.effectiveAt && date(one.effectiveAt)],
       ['Description', '', textOf],
-      ['Debit', 'wide', one => each(one.transfers, transfer => transfer.debit)],
-      ['Credit', 'wide', one => each(one.transfers, transfer => transfer.credit)],
+      ['Debit', 'wide', one => each(one.transfers, transfer => unbroken(transfer.debit))],
+      ['Credit', 'wide', one => each(one.transfers, transfer => unbroken(transfer.credit))],
       ['Amount', 'number', one => each(one.transfers, transfer => amount(signed(transfer), one.asset))],
     ], slices(plan.transactions), { signal, empty: 'No new transactions.' })),
   ];

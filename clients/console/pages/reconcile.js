@@ -92,7 +92,19 @@ export function reconcile(page) {
   const refused = (work, error) => [failure(error), work.choices.length > 0
     && h('p.actions', button('Discard my choices', () => start({ ...work, choices: [] })))];
 
-  const take = (/** @type {File} */ file, answers = new URLSearchParams()) => start({ file, answers, options: {}, choices: [] });
+  /** @param {File} file */
+  function take(file, answers = new URLSearchParams()) {
+    const [work, next] = [works.get(ledger), { file, answers, options: {}, choices: [] }];
+    if (!work?.choices.length) {
+      start(next);
+      return;
+    }
+
+    put(result, h('div.note.warning', { role: 'alert' }, h('strong', `You have ${counted(work.choices.length, 'unsaved choice')}`),
+      h('p', 'They are for ', h('bdi', work.file.name), '. Reading ', h('bdi', file.name), ' discards them.'),
+      h('p.actions', button('Back to my choices', () => start(work), 'button.primary'), button('Discard them', () => start(next)))));
+  }
+
   const earlier = works.get(ledger);
   if (page.file) {
     take(page.file, page.answers);
@@ -113,7 +125,7 @@ const isRefusal = error => error instanceof Problem && error.is('malformed-reque
  * @returns {Promise<Api.Reconciliation>}
  */
 const read = (page, { file, answers, options, choices }) =>
-  previewOf(page, 'reconciliations', file, [...answers, ...Object.entries(options), ...partsOf(choices), ['yes', 'true']]);
+  previewOf(page, 'reconciliations', file, answers, [...Object.entries(options), ...partsOf(choices), ['yes', 'true']]);
 
 /**
  * The statement and the tabs. A change that the service refuses leaves both as they are.
@@ -156,8 +168,10 @@ function desk(page, work, result, fields) {
     }
 
     const shown = answers ? await fields.retry(answers) : result;
-    return saving(page.ledger.name, shown,
-      { summary: shown.statement && bridge(shown.statement), ticked, requireCurrent: () => fields.requireCurrent(shown) });
+    return saving(page.ledger.name, shown, {
+      summary: shown.statement && bridge(shown.statement), ticked, answers: answers ?? work.answers,
+      requireCurrent: () => fields.requireCurrent(shown),
+    });
   }
 
   /** @type {(wanted?: Tab) => HTMLElement} Returns the button of the shown tab. */

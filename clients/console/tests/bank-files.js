@@ -149,7 +149,8 @@ promise('Save uses the balance, the dates, the categories and the mapping of a r
   await user.press('Close');
   await user.fill('Max. days apart', '10');
   await addCategory(user, 'rent', 'costs:rent');
-  has(await user.press('Save'), 'Bank on 31 Mar 2025 −684.00 EUR', 'costs:rent bank 700.00 EUR', 'fees bank 1.00 EUR');
+  has(await user.press('Save'), 'Bank on 31 Mar 2025 −684.00 EUR', 'costs:rent bank 700.00 EUR', 'fees bank 1.00 EUR',
+    '1 booking of closed months will be dated 3 Mar 2025');
   await user.press('Cancel');
 
   await user.unfold('categories');

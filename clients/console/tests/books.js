@@ -131,6 +131,50 @@ promise('a line that another tab has matched is not booked, before or after the 
   has(await early.press('Discard my choices'), 'Not yet in the books');
 });
 
+promise('of two saves that pass their checks at one instant, the ledger refuses the second', async ({ visit }) => {
+  const shop = await newShop('one-instant');
+  const [[page, booker], [, matcher]] = [await reconciling(visit, shop), await reconciling(visit, shop)];
+  for (const user of [booker, matcher]) {
+    await user.press(/^Open/);
+    await user.tick('Cash deposit');
+  }
+
+  await matcher.tick('till-a');
+  await matcher.tick('till-b');
+  await matcher.press('Match');
+  await matcher.press('Save');
+  await booker.press('Book');
+  await booker.press('Save');
+  let saved;
+  await page.route(`**/v1${shop.at}/**`, async route => {
+    if (route.request().method() === 'PATCH' || /POST .*\/transactions$/.test(`${route.request().method()} ${route.request().url()}`)) {
+      await (saved ??= matcher.confirm(/^Save \d/));
+    }
+
+    await route.continue();
+  });
+
+  has(await booker.confirm(/^Save \d/), 'Nothing was changed');
+
+  has(await saved, 'Done');
+  assert.equal(await shop.balance('bank'), '470900');
+});
+
+promise('another file discards no unsaved choice without a question', async ({ visit }) => {
+  const [, user] = await reconciling(visit, await newShop('other-file'));
+  const december = 'Date,Text,Amount\n2025-12-13,Printer,-300.00\n';
+  await user.press(/^Open/);
+  await user.tick('Account charge');
+  await user.press('Book');
+
+  has(await user.choose('december.csv', december), 'You have 1 unsaved choice', 'november.csv');
+  has(await user.press('Back to my choices'), 'Discard my choices');
+  await user.choose('december.csv', december);
+
+  // The file names no currency, and is in that of its account.
+  has(await user.press('Discard them'), 'Not yet in the books −300.00 EUR');
+});
+
 promise('a reconciliation’s advice names the page’s fields and buttons', async ({ visit }) => {
   const shop = await newShop('advice');
   await shop.send('PUT', '/closed', { before: '2025-12-01' });
