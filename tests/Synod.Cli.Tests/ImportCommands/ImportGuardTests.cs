@@ -170,7 +170,8 @@ public sealed class ImportGuardTests(Bookkeeper books) : IClassFixture<Bookkeepe
         await books.SuggestAsync("bank", Start + "-4.00\n");
         await books.RunAsync("import", "bank", Start + "-4.00\n", 0, "2 new");
 
-        await books.RunAsync("import", "bank", $"{Start}{amount}\n", 5, "0 new, 1 already there, 1 refused", "transaction-conflict");
+        await books.RunAsync(
+            "import --allow-similar", "bank", $"{Start}{amount}\n", 5, "0 new, 1 already there, 1 refused", "transaction-conflict");
     }
 
     [Fact]
