@@ -33,6 +33,7 @@ public class KillTests(ITestOutputHelper output)
         await using var server = await MortalServer.StartAsync(scratch.Data, "--acceptors", $"{acceptors}");
         var random = new Random(seed + acceptors);
         var (recorder, workload) = (new HistoryRecorder(), new Workload());
+        await CallInTurnAsync(Workload.FirstPayment, recorder, server.Now);
         using var over = new CancellationTokenSource();
         var clients = Enumerable.Range(1, Clients)
             .Select(client => CallUntilAsync(client, new Random(random.Next()), server.Now, recorder, workload, over.Token)).ToArray();
@@ -45,7 +46,7 @@ public class KillTests(ITestOutputHelper output)
         await recorder.MoreAsync(MostAnswersInALife);
         await over.CancelAsync();
         await Task.WhenAll(clients);
-        await ReadWhatIsUnknownAsync(recorder, server.Now);
+        await CallInTurnAsync(HistoryRecorder.ClosingReads(recorder.Calls), recorder, server.Now);
         Assert.Equal(0, await server.Now.StopAsync());
 
         var calls = recorder.Calls;
@@ -72,11 +73,11 @@ public class KillTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task ReadWhatIsUnknownAsync(HistoryRecorder recorder, MortalServer.Life life)
+    private static async Task CallInTurnAsync(IEnumerable<Operation> operations, HistoryRecorder recorder, MortalServer.Life life)
     {
-        foreach (var read in HistoryRecorder.ClosingReads(recorder.Calls))
+        foreach (var operation in operations)
         {
-            Assert.Equal(CallEnd.Answered, await recorder.CallAsync(client: 0, read, life.Caller));
+            Assert.Equal(CallEnd.Answered, await recorder.CallAsync(client: 0, operation, life.Caller));
         }
     }
 

@@ -21,6 +21,15 @@ internal sealed class Workload
     public static IEnumerable<AccountId> Accounts =>
         Enumerable.Range(0, Groups).SelectMany(group => Enumerable.Range(0, 3).Select(number => Account(group, number)));
 
+    /// <summary>Opens two accounts and pays once. A few hundred random calls may move no money at all.</summary>
+    public static IEnumerable<Operation> FirstPayment =>
+    [
+        Open(group: 0, number: 0),
+        Open(group: 0, number: 1),
+        new Operation.Do(new SubmitTransaction(
+            TransactionId.Parse("g0:first"), [new Transfer(Account(0, 0), Account(0, 1), new Amount(10))], null, Metadata.None, default)),
+    ];
+
     /// <summary>The next thing that a client asks.</summary>
     public Operation Next(Random random)
     {
