@@ -16,6 +16,7 @@ import { table } from '../table.js';
 /** @typedef {{file: File, answers: URLSearchParams, options: Record<string, string>, choices: Choice[], tab?: Tab}} Work */
 /** @typedef {NonNullable<Api.Reconciliation['statement']>} Statement */
 /** @typedef {(changed: Partial<Work>) => Promise<void>} Change */
+/** @typedef {(work: Work) => Promise<Api.Reconciliation>} Start */
 
 /**
  * The fields of the page that the user may have changed since its last preview.
@@ -39,7 +40,7 @@ export function reconcile(page) {
   const { name: ledger } = page.ledger;
   const result = h('div');
 
-  /** @type {(work: Work) => Promise<Api.Reconciliation>} */
+  /** @type {Start} */
   function start(work) {
     works.set(ledger, work);
     const asked = read(page, work);
@@ -58,17 +59,11 @@ export function reconcile(page) {
       },
     };
 
-    /** @param {Api.Reconciliation | null} first */
-    const setting = first => {
-      const { element, edited } = settings(ledger, first, work.answers, fields.retry);
-      fields.answers = edited;
-      return element;
-    };
     put(result, h('h2', h('bdi', work.file.name)),
       later(asked.then(first => first.statement ? desk(page, work, first, fields)
         : questions(first, work.answers, fields.retry, () => fields.answers())),
-      'Reading the file …', error => refused(work, error)),
-      later(asked.catch(() => null).then(setting), ''));
+      'Reading the file …', error => refused(work, error, start)),
+      later(asked.catch(() => null).then(first => settingsFor(ledger, first, work, fields)), ''));
     return asked;
   }
 
@@ -88,21 +83,14 @@ export function reconcile(page) {
       { title: 'The books have changed' });
   }
 
-  /** @type {(work: Work, error: Error) => Child} Without the choices, the file may be readable. */
-  const refused = (work, error) => [failure(error), work.choices.length > 0
-    && h('p.actions', button('Discard my choices', () => start({ ...work, choices: [] })))];
-
   /** @param {File} file */
   function take(file, answers = new URLSearchParams()) {
     const [work, next] = [works.get(ledger), { file, answers, options: {}, choices: [] }];
-    if (!work?.choices.length) {
+    if (work?.choices.length) {
+      put(result, unsavedChoices(work, next, start));
+    } else {
       start(next);
-      return;
     }
-
-    put(result, h('div.note.warning', { role: 'alert' }, h('strong', `You have ${counted(work.choices.length, 'unsaved choice')}`),
-      h('p', 'They are for ', h('bdi', work.file.name), '. Reading ', h('bdi', file.name), ' discards them.'),
-      h('p.actions', button('Back to my choices', () => start(work), 'button.primary'), button('Discard them', () => start(next)))));
   }
 
   const earlier = works.get(ledger);
@@ -114,6 +102,23 @@ export function reconcile(page) {
 
   return [h('h1', 'Reconcile'), bankFileZone(take), result];
 }
+
+/** @type {(ledger: string, first: Api.Reconciliation | null, work: Work, fields: Fields) => Child} */
+function settingsFor(ledger, first, work, fields) {
+  const { element, edited } = settings(ledger, first, work.answers, fields.retry);
+  fields.answers = edited;
+  return element;
+}
+
+/** @type {(work: Work, error: Error, start: Start) => Child} Without the choices, the file may be readable. */
+const refused = (work, error, start) => [failure(error), work.choices.length > 0
+  && h('p.actions', button('Discard my choices', () => start({ ...work, choices: [] })))];
+
+/** @type {(work: Work, next: Work, start: Start) => Child} Asks before another file discards the choices. */
+const unsavedChoices = (work, next, start) =>
+  h('div.note.warning', { role: 'alert' }, h('strong', `You have ${counted(work.choices.length, 'unsaved choice')}`),
+    h('p', 'They are for ', h('bdi', work.file.name), '. Reading ', h('bdi', next.file.name), ' discards them.'),
+    h('p.actions', button('Back to my choices', () => start(work), 'button.primary'), button('Discard them', () => start(next))));
 
 /** @param {unknown} error */
 const isRefusal = error => error instanceof Problem && error.is('malformed-request');

@@ -51,7 +51,7 @@ public partial class ErasureTests
         Assert.Equal(RefusalCode.MetadataChanged, Assert.IsType<CommandResult.Refused>(await server.SubmitOneAsync(update)).Why.Code);
         await RequireOnlyMarkAsync(machine, server);
         await server.DisposeAsync();
-        machine.Index = new FaultyShardIndex();
+        machine.Index = new();
         server = await machine.StartAsync();
         await RequireOnlyMarkAsync(machine, server);
         Assert.IsType<CommandResult.Done>(await server.SubmitOneAsync(update with { Revision = 2 }));

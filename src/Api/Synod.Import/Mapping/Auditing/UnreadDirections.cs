@@ -81,7 +81,7 @@ internal sealed class UnreadDirections : ILineAudit
             (AnswerOption.Booked, mark.Cell), (AnswerOption.NotBooked, mark.Cell));
     }
 
-    private IEnumerable<Mark> FindContradictions()
+    private Mark[] FindContradictions()
     {
         var words = _marks.Values.ToLookup(mark => mark.Column, mark => mark.Word);
         Mark[] Find(bool isDebt) => [.. _marks.Values.Where(mark => Contradicts(mark, [.. words[mark.Column]], isDebt))];
