@@ -58,6 +58,29 @@ public sealed class LimitWarningTests : IDisposable
     }
 
     [Fact]
+    public void The_largest_scheduled_payment_fits_a_block_and_the_warnings_that_it_leaves_out_come_later()
+    {
+        // With a draw and three warnings for each payer, the posting would need more than a megabyte.
+        string[] payers = [.. Enumerable.Range(0, Transfer.MaxPerTransaction).Select(i => $"{i}".PadLeft(AccountId.MaxLength, 'p'))];
+        var giver = new string('g', AccountId.MaxLength);
+        var payee = new string('s', AccountId.MaxLength);
+        DebitLimit[] limits = [.. LimitPeriods.InOrder.Select(period => Per(period, 100, warn: 50))];
+        _shard.Have(Make.Open(giver, "unlimited"), Make.Open(payee));
+        _shard.Have([.. payers.Select(payer => Make.Open(payer) with { DebitLimits = limits })]).Next(5);
+        var plan = Make.Post(new string('t', AccountId.MaxLength), [.. payers.Select(payer => Make.Move(giver, payer, 100))]);
+        _shard.Have(plan with { Expiries = [.. payers.Select((_, i) => new TransferExpiry(i, Make.At(Day)))] }).Next(6);
+        var rent = Make.Post("rent", [.. payers.Select(payer => Make.Move(payer, payee, 60))]);
+        _shard.Have(rent with { Pending = new(null) { PostAt = Make.At(9) } }, Hold("later", 1, timeout: 4));
+
+        Entry[] entries = [.. _shard.Next(10).Draft.Effects.Select(effect => effect.Entry)];
+
+        Assert.Equal(["rent", "later"], entries.OfType<ResolutionEntry>().Select(end => end.Id.Value));
+        Assert.Equal(1_000, entries.OfType<LimitWarned>().Count());
+        Assert.Equal("", WarningsOf(Pay("first", 1, from: payers[0])));
+        Assert.Equal("50 50 50", WarningsOf(Pay("last", 1, from: payers[^1])));
+    }
+
+    [Fact]
     public void A_sealed_shard_posts_a_scheduled_payment_without_a_warning()
     {
         _shard.Have(Pay("rent", 60) with { Pending = new(null) { PostAt = Make.At(9) } }, new ChangeShardState(LedgerState.Sealed, 1));
