@@ -37,6 +37,7 @@ internal sealed partial class AuditBooks
         }
 
         _justChanged = null;
+        _warningsInRow = 0;
         return OwedEntryProblem() ?? BeginLimitEntries(entry);
     }
 

@@ -11,6 +11,9 @@ internal sealed partial class AuditBooks
     // False while the rule of format 12 holds, by which pending debits warn too.
     private bool _warnsOfPosted;
 
+    // How many warnings have followed the newest entry that is none.
+    private int _warningsInRow;
+
     /// <summary>Notes the warning that must or may follow an entry which has changed a limit's use.</summary>
     private void ExpectWarning(AccountId id, AuditedLimit limit, BigInteger usedBefore, BigInteger postedBefore)
     {
@@ -40,6 +43,12 @@ internal sealed partial class AuditBooks
 
         var (_, limit, percent, _) = _dueWarnings[number];
         _dueWarnings.RemoveAt(number);
+        _warningsInRow++;
+        if (_warnsOfPosted && _warningsInRow == LimitWarned.MaxPerEntry)
+        {
+            _dueWarnings.Clear();
+        }
+
         limit.WarnedPercent = percent;
         limit.RefusedAt = default;
         return UseProblem(stated, limit);

@@ -28,6 +28,12 @@ public sealed record LimitWarned(Timestamp Timestamp, AccountDebitLimit Limit) :
     /// </summary>
     internal const string RuleSetting = "limit-warnings";
 
+    /// <summary>
+    /// The most warnings of posted amounts that follow one entry. The posting of a scheduled payment or of a decided leg cannot be refused,
+    /// so it must fit into a block with its draws and its warnings.
+    /// </summary>
+    internal const int MaxPerEntry = 1_000;
+
     /// <summary>True for a warning from before the <see cref="RuleSetting"/>, which states no cause.</summary>
     internal bool CountsPending => Limit is { ReachedPercent: null, HasRefused: false };
 }

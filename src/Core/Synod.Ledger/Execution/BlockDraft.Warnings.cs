@@ -33,12 +33,15 @@ public sealed partial class BlockDraft
     /// <summary>Adds the warnings that an entry causes, by the rule that holds for it.</summary>
     private void AddWarnings(Companions companions, List<LimitWarned> caused)
     {
-        if (MayCountPosted)
+        if (!MayCountPosted)
         {
-            companions.Before.AddRange(ChangeOfRule());
+            companions.After.AddRange(caused.Where(warning => warning.CountsPending));
+            return;
         }
 
-        companions.After.AddRange(caused.Where(warning => warning.CountsPending != MayCountPosted));
+        // A limit that is left out has not warned, so its next posted debit warns.
+        companions.Before.AddRange(ChangeOfRule());
+        companions.After.AddRange(caused.Where(warning => !warning.CountsPending).Take(LimitWarned.MaxPerEntry));
     }
 
     private Entry[] ChangeOfRule() =>
