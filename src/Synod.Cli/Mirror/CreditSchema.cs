@@ -4,26 +4,62 @@ namespace Synod.Cli;
 /// <remarks>They count only posted amounts. So it does not matter whether a reservation draws from grants when it is made.</remarks>
 internal static class CreditSchema
 {
+    // A correction may have a new payer repay the former one, or a former payee pay the new one (docs/reference/api/billing.md). The side
+    // of such a line does not tell its column. The account's role in the order does.
+    // corrections: the charges with an id "synod:correction:NUMBER:ORDER", in the order of their numbers.
+    // steps: a corrected order's first transaction, and those that replaced it.
+    // charges: the transfers of both. The cross joins keep SQLite from scanning a ledger's transfers for each correction.
+    // roles: an account is a payer if the order has debited it before crediting it, and a payee in the opposite case. An account that
+    //   began on both sides at once has no role.
+    private const string RolesInOrders = """
+        corrections as (
+            select ledger, substr(ltrim(substr(id, 18), '0123456789'), 2) as order_id, id,
+                   row_number() over (order by length(id), id) as turn
+            from transactions where substr(id, 1, 17) = 'synod:correction:' and reverses is null
+        ), steps (ledger, order_id, id) as (
+            select ledger, order_id, order_id from corrections
+            union
+            select s.ledger, s.order_id, t.replaced_by
+            from steps s join transactions t on t.ledger = s.ledger and t.id = s.id where t.replaced_by is not null
+        ), charges as (
+            select c.ledger, c.order_id, c.turn, a.debit_account, a.credit_account
+            from (select ledger, order_id, id, turn from corrections union all select ledger, order_id, id, 0 from steps) as c
+                 cross join transactions t cross join transfers a
+            where t.ledger = c.ledger and t.id = c.id and a.ledger = t.ledger and a.shard = t.shard and a.position = t.position
+        ), roles as (
+            select ledger, order_id, account,
+                   case when min(credited) is null or min(debited) < min(credited) then true
+                        when min(debited) is null or min(credited) < min(debited) then false end as is_payer
+            from (
+                select ledger, order_id, debit_account as account, turn as debited, cast(null as bigint) as credited from charges
+                union all
+                select ledger, order_id, credit_account, cast(null as bigint), turn from charges
+            ) as sides
+            group by ledger, order_id, account
+        )
+        """;
+
     private static readonly MirrorView Accounts = new(
         "credit_accounts",
         "An account of the credit of a customer: by default, one that has held a grant. You may replace this view.",
         "select distinct ledger, account from grant_changes");
 
     // reversals: an undo counts in the column of its original, so a refund lowers "used", and a chargeback lowers "given". The reversal of
-    //   an undo repeats the original.
+    //   an undo repeats the original. The root is the transaction with which such a series began.
     // grant_lines: the posted changes of each grant, with a sign and their running total.
     // grant_parts: a total below zero is a charge, which permanent money has paid. So only the change above zero belongs to the grant.
     // parts: permanent money has each whole line of the account, less the parts of its grants.
+    // lines: each part, and whether it counts as used.
     private static readonly MirrorView Changes = new(
         "credit_changes",
         "What a transaction added to or took from the grants of one giver in a credit account. The giver is null for permanent money.",
-        """
-        with recursive reversals (ledger, id, is_undo) as (
-            select t.ledger, t.id, true
+        $"""
+        with recursive {RolesInOrders}, reversals (ledger, id, root, is_undo) as (
+            select t.ledger, t.id, original.id, true
             from transactions t join transactions original on original.ledger = t.ledger and original.id = t.reverses
             where t.reverses is not null and original.reverses is null
             union all
-            select t.ledger, t.id, not r.is_undo from reversals r join transactions t on t.ledger = r.ledger and t.reverses = r.id
+            select t.ledger, t.id, r.root, not r.is_undo from reversals r join transactions t on t.ledger = r.ledger and t.reverses = r.id
         ), grant_lines as (
             select ledger, changed_by, account, giver, kind,
                    case when kind in ('given', 'returned') then amount else -amount end as amount,
@@ -46,16 +82,21 @@ internal static class CreditSchema
             select t.ledger, t.id, a.credit_account, null, false, false, a.posted
             from transfers a join transactions t on t.ledger = a.ledger and t.shard = a.shard and t.position = a.position
             where a.posted > 0
+        ), lines as (
+            select p.*, coalesce(o.is_payer, p.is_debit <> coalesce(r.is_undo, false)) as is_use
+            from parts p
+                 left join reversals r on r.ledger = p.ledger and r.id = p.id
+                 left join corrections c on c.ledger = p.ledger and c.id = coalesce(r.root, p.id)
+                 left join roles o on o.ledger = c.ledger and o.order_id = c.order_id and o.account = p.account
         )
         select * from (
             select p.ledger, t.effective_day, p.id as transaction_id, p.account, a.asset, p.giver,
-                   sum(case when p.is_debit = coalesce(r.is_undo, false) then p.amount else 0 end) as given,
-                   sum(case when p.is_debit <> coalesce(r.is_undo, false) and not p.is_lapse then -p.amount else 0 end) as used,
+                   sum(case when not p.is_use then p.amount else 0 end) as given,
+                   sum(case when p.is_use and not p.is_lapse then -p.amount else 0 end) as used,
                    sum(case when p.is_lapse then -p.amount else 0 end) as lapsed
-            from parts p
+            from lines p
                  join accounts a on a.ledger = p.ledger and a.id = p.account
                  join transactions t on t.ledger = p.ledger and t.id = p.id
-                 left join reversals r on r.ledger = p.ledger and r.id = p.id
             where (p.ledger, p.account) in (select ledger, account from credit_accounts)
             group by p.ledger, t.effective_day, p.id, p.account, a.asset, p.giver
         ) as changes
