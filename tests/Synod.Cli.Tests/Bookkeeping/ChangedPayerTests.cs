@@ -2,7 +2,7 @@ using Synod.Ledger;
 
 namespace Synod.Cli.Tests;
 
-/// <summary>Orders that were charged to Ada, and then to Bob. The two are on different shards.</summary>
+/// <summary>Orders whose payer has changed. Ada and Bob are on different shards.</summary>
 public sealed class ChangedPayerTests : IDisposable
 {
     private readonly Scratch _directory = new();
@@ -28,6 +28,34 @@ public sealed class ChangedPayerTests : IDisposable
         await server.MustRunAsync("transaction reverse synod:correction:1:job --id back --amounts 0.30");
         await server.MirrorAsync("bank", file);
         Assert.Equal(["ada:credits|500|30", "bob:credits|500|70"], await MirroredTables.ReadAsync(file, Credit));
+    }
+
+    [Fact]
+    public async Task New_amounts_do_not_move_a_corrected_order_back_to_its_former_payer()
+    {
+        await using var server = await StartAsync();
+        await PayAndMoveToBobAsync(server);
+
+        var run = await server.RunAsync("transaction correct job --amounts 0.90");
+
+        Assert.Equal(ExitCode.Refused, run.Code);
+        Assert.Contains("'bob:credits'", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_replaced_order_is_corrected_by_the_step_that_has_its_present_payer()
+    {
+        await using var server = await StartAsync();
+        await server.MustRunAsync(
+            "account open cora:credits --asset EUR/2 --overdraft unlimited",
+            "transfer --id stay --debit cora:credits --credit bank --amount 1.00 --pending never",
+            "transfer --id bill --debit bob:credits --credit bank --amount 1.00 --replaces stay");
+
+        var run = await server.RunAsync("transaction correct stay --amounts 0.90");
+
+        Assert.Equal(ExitCode.Refused, run.Code);
+        Assert.Contains("'bill'", run.Error, StringComparison.Ordinal);
+        await server.MustRunAsync("transaction correct bill --amounts 0.90");
     }
 
     private static async Task PayAndMoveToBobAsync(RunningServer server)
