@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Synod.Client;
 
 namespace Synod.Cli;
 
@@ -96,8 +97,63 @@ internal static class BillingCommands
             throw CliException.Usage($"Give one amount for each transfer of '{order}': {transfers.Count}, not {amounts.Count}.");
         }
 
+        await RequireSameAccountsAsync(session, order, transfers);
         return amounts.All(amount => amount.IsZero)
             ? throw CliException.Usage("All amounts are zero. To give everything back, use synod transaction reverse.")
             : [.. transfers.Zip(amounts, (transfer, amount) => transfer with { Amount = amount }).Where(one => !one.Amount.IsZero)];
+    }
+
+    // The request states the whole order. So an account that a later step has brought in would get back all that it has paid.
+    private static async Task RequireSameAccountsAsync(CommandSession session, TransactionId id, IReadOnlyList<Transfer> transfers)
+    {
+        foreach (var step in await ReadLaterStepsAsync(session, id))
+        {
+            if (AccountsOf(step.Transfers).Except(AccountsOf(transfers)).ToArray() is [var other, ..])
+            {
+                throw new CliException(
+                    ExitCode.Refused,
+                    $"'{step.Id}' has added the account '{other}' to the order, and amounts for the transfers of '{id}' would undo that. "
+                    + "Correct the order's newest replacement, or send all its transfers to the API's POST .../correct.");
+            }
+        }
+
+        static IEnumerable<AccountId> AccountsOf(IReadOnlyList<Transfer> some) => some.SelectMany(one => new[] { one.Debit, one.Credit });
+    }
+
+    /// <summary>Reads the replacements of a transaction, and the corrections that have its id in theirs.</summary>
+    private static async Task<List<TransactionDetails>> ReadLaterStepsAsync(CommandSession session, TransactionId id)
+    {
+        List<TransactionDetails> steps = [];
+        var step = await FindAsync(session, id);
+        while (step?.Resolution?.ReplacedBy is { } successor && await FindAsync(session, successor) is { } next)
+        {
+            steps.Add(next);
+            step = next;
+        }
+
+        var maxCorrections = id.Value.Length <= StepIds.MaxLength ? CorrectTransaction.MaxPerOrder : 0;
+        for (var number = 1; number <= maxCorrections; number++)
+        {
+            if (await FindAsync(session, StepIds.ForCorrection(id, number)) is not { } correction)
+            {
+                break;
+            }
+
+            steps.Add(correction);
+        }
+
+        return steps;
+    }
+
+    private static async Task<TransactionDetails?> FindAsync(CommandSession session, TransactionId id)
+    {
+        try
+        {
+            return await session.Client.ReadTransactionAsync(session.Ledger, id, local: false, session.Cancel);
+        }
+        catch (SynodProblemException refusal) when (refusal.Status is 403 or 404)
+        {
+            return null;
+        }
     }
 }
