@@ -156,15 +156,16 @@ internal sealed class VoteGroups(ConnectionPool pool, string schema, WriterRow r
             _ = RunAsync(next);
         }
 
-        for (var i = 0; i < sorted.Length; i++)
+        // Only the group's first caller can continue on this thread, where its shard may execute a whole block. So it comes last.
+        foreach (var (i, request) in sorted.Index().OrderBy(one => ReferenceEquals(one.Item, group[0])))
         {
             if (failure is null)
             {
-                sorted[i].Done.SetResult(i >= written.Length || written[i]);
+                request.Done.SetResult(i >= written.Length || written[i]);
             }
             else
             {
-                sorted[i].Done.SetException(new RequestException(failure.Kind, failure.Message));
+                request.Done.SetException(new RequestException(failure.Kind, failure.Message));
             }
         }
     }
