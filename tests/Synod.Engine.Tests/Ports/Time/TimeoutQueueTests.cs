@@ -69,6 +69,24 @@ public sealed class TimeoutQueueTests
     }
 
     [Fact]
+    public void A_timer_that_calls_back_twice_does_not_expire_the_next_timeout()
+    {
+        var time = new StoppedTime();
+        var queue = new TimeoutQueue(time);
+        Start(queue, Second, 1).Dispose();
+        time.Now = Second;
+        using var next = Start(queue, Second, 2);
+
+        time.Fire();
+        time.Fire();
+        Assert.Empty(_expired);
+
+        time.Now = 2 * Second;
+        time.Fire();
+        Assert.Equal([2], _expired);
+    }
+
+    [Fact]
     public async Task A_shard_makes_no_timer_for_a_block()
     {
         var timers = 0;
@@ -89,14 +107,18 @@ public sealed class TimeoutQueueTests
 
     private IDisposable Start(TimeoutQueue queue, TimeSpan delay, int id) => queue.Start(delay, state => _expired.Add((int)state), id)!;
 
-    /// <summary>A clock that never moves, with one timer that the test fires.</summary>
+    /// <summary>A clock that only the test moves, with one timer that the test fires.</summary>
     private sealed class StoppedTime : TimeProvider, ITimer
     {
         public List<TimeSpan> Delays { get; } = [];
 
         public Action Fire { get; private set; } = () => { };
 
-        public override long GetTimestamp() => 0;
+        public TimeSpan Now { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Now.Ticks;
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
