@@ -20,7 +20,7 @@ internal class LedgerClock(TimeProvider own) : TimeProvider
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         new EitherTimer(own, callback, state, dueTime, period);
 
-    // Both timers call back. Delays and cancellation sources, which are all that the ledgers use, ignore a second call.
+    // Both timers call back. Delays, cancellation sources and TimeoutQueue ignore a second call.
     private sealed class EitherTimer(TimeProvider own, TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) : ITimer
     {
         private readonly ITimer _own = own.CreateTimer(callback, state, dueTime, period);

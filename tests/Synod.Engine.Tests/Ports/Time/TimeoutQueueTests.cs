@@ -64,6 +64,10 @@ public sealed class TimeoutQueueTests
         Assert.Empty(_expired);
         Assert.Equal([Second, Second], time.Delays);
 
+        // This callback could be a late one for the first timeout.
+        time.Fire();
+        Assert.Empty(_expired);
+
         time.Fire();
         Assert.Equal([2], _expired);
     }

@@ -12,6 +12,9 @@ internal sealed class TimeoutQueue(TimeProvider time)
     // Timers count whole milliseconds: a shorter delay would end at once, again and again.
     private static readonly TimeSpan MinDelay = TimeSpan.FromMilliseconds(1);
 
+    // A timer may fire up to a tick of the system before its time. On Windows a tick is 16 ms.
+    private static readonly TimeSpan TimerTolerance = TimeSpan.FromMilliseconds(20);
+
     private readonly long _origin = time.GetTimestamp();
     private readonly Lock _lock = new();
 
@@ -95,19 +98,25 @@ internal sealed class TimeoutQueue(TimeProvider time)
             _setFor = null;
         }
 
-        while (TakeDue(reached) is var (expire, state))
+        while (TakeDue(ref reached) is var (expire, state))
         {
             expire(state);
         }
     }
 
-    // The timeout that the timer was set for is due whatever the clock says. An application's test may stop the clock while timers still
-    // fire in real time.
-    private (Action<object> Expire, object State)? TakeDue(Item? reached)
+    // A callback that is early by the clock may belong to an earlier setting of the timer, so the first one only sets the timer again.
+    // The second one expires the timeout, because an application's test may stop the clock while timers still fire in real time.
+    private (Action<object> Expire, object State)? TakeDue(ref Item? reached)
     {
         lock (_lock)
         {
             var now = Now;
+            if (reached is { HadEarlyCallback: false } && reached.Due - now > TimerTolerance)
+            {
+                reached.HadEarlyCallback = true;
+                reached = null;
+            }
+
             var first = _pending.First?.Value;
             var due = first?.Due <= now ? first : reached;
             var state = due is null ? null : Remove(due);
@@ -126,6 +135,8 @@ internal sealed class TimeoutQueue(TimeProvider time)
         public object? State { get; set; }
 
         public LinkedListNode<Item>? Node { get; set; }
+
+        public bool HadEarlyCallback { get; set; }
 
         public void Dispose()
         {
