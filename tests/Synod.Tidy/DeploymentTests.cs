@@ -49,6 +49,11 @@ public class DeploymentTests
         Assert.Contains("{ name: 'AllowedHosts', value: '*' }", Repository.Read(Silos), StringComparison.Ordinal);
 
     [Fact]
+    public void Azure_encrypts_the_requests_that_its_ingress_forwards() => Assert.Contains(
+        "peerTrafficConfiguration: { encryption: { enabled: true } }", Repository.Read("infra/environment.bicep"),
+        StringComparison.Ordinal);
+
+    [Fact]
     public void The_size_of_a_silo_is_a_parameter_that_the_manual_names()
     {
         Assert.Contains("{ cpu: siloCpus, memory: '${2 * siloCpus}Gi' }", Repository.Read(Silos), StringComparison.Ordinal);
