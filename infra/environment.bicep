@@ -16,6 +16,8 @@ resource environment 'Microsoft.App/managedEnvironments@2024-03-01' = {
   tags: tags
   properties: {
     vnetConfiguration: { infrastructureSubnetId: subnetId, internal: true }
+    // The ingress ends TLS. Without this, it would forward requests and their API keys to the silos unencrypted.
+    peerTrafficConfiguration: { encryption: { enabled: true } }
     zoneRedundant: true
     workloadProfiles: [{ name: 'Consumption', workloadProfileType: 'Consumption' }]
     appLogsConfiguration: { destination: 'azure-monitor' }
