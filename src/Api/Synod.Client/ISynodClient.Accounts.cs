@@ -43,7 +43,8 @@ public partial interface ISynodClient
     /// </summary>
     /// <remarks>
     /// Without a <see cref="ChangeAccount.Revision"/>, the client reads the newest one and sends that, so its retries undo no later change.
-    /// Set it if the change depends on what you have read, or if your own code repeats the call.
+    /// The client of an embedded ledger instead reports an unknown outcome, and does not retry. Set the revision if the change depends on
+    /// what you have read, or if your own code repeats the call.
     /// </remarks>
     /// <returns>The account after the change.</returns>
     /// <exception cref="SynodProblemException">

@@ -303,7 +303,8 @@ public partial interface ISynodClient
     /// </summary>
     /// <remarks>
     /// Without a <see cref="ChangeMetadata.Revision"/>, the client reads the newest one and sends that, so its retries undo no later
-    /// change. Set it if the change depends on what you have read, or if your own code repeats the call.
+    /// change. The client of an embedded ledger instead reports an unknown outcome, and does not retry. Set the revision if the change
+    /// depends on what you have read, or if your own code repeats the call.
     /// </remarks>
     /// <returns>The transaction, with its new metadata and revision.</returns>
     /// <exception cref="SynodProblemException">

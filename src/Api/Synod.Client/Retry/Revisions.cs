@@ -27,7 +27,7 @@ internal static class Revisions
 
     /// <summary>
     /// Sends a change without a revision, which saves a read. Only erased metadata refuses that, and the change is then sent as by
-    /// <see cref="ChangeNewestAsync"/>.
+    /// <see cref="ChangeNewestAsync"/>. Without a revision, <paramref name="send"/> must not repeat an attempt that may have been applied.
     /// </summary>
     public static async Task<T> ChangeUnconditionallyAsync<T>(Func<Task<int>> read, Func<int?, Task<T>> send, string stale)
     {
@@ -36,7 +36,7 @@ internal static class Revisions
             // The embedded client keeps its calls out of the caller's synchronization context.
             return await send(null).ConfigureAwait(false);
         }
-        catch (SynodProblemException refusal) when (refusal.Problem.Code == stale && !refusal.FollowsUnknown)
+        catch (SynodProblemException refusal) when (refusal.Problem.Code == stale)
         {
             return await ChangeNewestAsync(read, send, stale).ConfigureAwait(false);
         }

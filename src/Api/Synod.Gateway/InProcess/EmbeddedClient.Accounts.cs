@@ -38,6 +38,8 @@ internal sealed partial class EmbeddedClient
             var command = change with { Revision = revision };
             return RunWithRetriesAsync(
                 ledger,
+                CallKind.Ordinary,
+                isAtMostOnce: revision is null,
                 async call => await call.ReadBackAsync(ledger, change.Id, await call.SubmitAsync("change-account", ledger, command)),
                 cancellationToken);
         }

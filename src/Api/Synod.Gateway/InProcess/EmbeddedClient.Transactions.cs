@@ -64,7 +64,7 @@ internal sealed partial class EmbeddedClient
         return RunWithRetriesAsync(
             ledger,
             command is PostPending or CapturePending or VoidPending ? CallKind.Urgent : CallKind.Ordinary,
-            isAtMostOnce: false,
+            isAtMostOnce: command is ChangeMetadata { Revision: null },
             async call =>
             {
                 var done = ProblemMapper.Done(command is SubmitTransaction submit
