@@ -28,6 +28,8 @@ public sealed class FairnessTests : IAsyncLifetime
     [InlineData("transactions", Payment, 1)]
     [InlineData("transactions", $"[{Payment},{Payment},{Payment}]", 3)]
     [InlineData("transactions/t/void", null, 1)]
+    [InlineData("transactions/t/settle", """{"price":"5"}""", 1)]
+    [InlineData("transactions/t/correct", """{"transfers":[{"debit":"cash","credit":"customers:42","amount":"4"}]}""", 1)]
     [InlineData("accounts", """{"id":"a","asset":"USD/2"}""", 1)]
     [InlineData("batches", $$"""{"preview":true,"items":[{"submit":{{Payment}}},{"submit":{{Payment}}}]}""", 2)]
     public async Task Items_over_the_rate_are_refused_together_before_the_ledger_sees_them(string path, string? body, int seconds)
