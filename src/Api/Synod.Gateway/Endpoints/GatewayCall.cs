@@ -195,10 +195,18 @@ internal sealed class GatewayCall : LedgerCall
 
     private Task<T> ChargeAndSendAsync<T>(ServiceRequest<T> request)
     {
-        _parts.Limits.Charge(Http, Caller, (request as SubmitCommands)?.Commands.Count ?? 0);
+        _parts.Limits.Charge(Http, Caller, ItemsOf(request));
         var chart = ServiceCharts.BeforeAsync(request, _parts.Declared, _parts.Ledgers, Http.RequestAborted);
         return chart.IsCompletedSuccessfully ? _parts.SendAsync(request, Http.RequestAborted) : SendAfterAsync(chart, request);
     }
+
+    // The items that count against the caller's rate.
+    private static int ItemsOf(ServiceRequest request) => request switch
+    {
+        SubmitCommands submit => submit.Commands.Count,
+        SettleOrder or CorrectOrder => 1,
+        _ => 0,
+    };
 
     private async Task<T> SendAfterAsync<T>(Task chart, ServiceRequest<T> request)
     {
