@@ -278,6 +278,35 @@ public class SweeperTests
         Assert.Equal("0 0", await shop.ReadWalletAsync("ada"));
     }
 
+    [Fact]
+    public async Task A_command_that_only_another_member_may_give_is_refused_and_does_not_stay_due()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        app.AtStep = RefuseAsConsortium;
+        await app.SubmitAsync(Shop.RefundOf("ada"));
+
+        await app.Payments.SweepAsync();
+
+        Assert.Equal(ProblemCodes.NotYours, Assert.Single(await app.Payments.ListRefusedAsync()).Refusal!.Code);
+    }
+
+    [Fact]
+    public async Task Pay_is_refused_by_name_in_a_consortium()
+    {
+        await using var shop = await Shop.CreateAsync();
+        await using var app = new ShopInstance(shop);
+        app.AtStep = RefuseAsConsortium;
+
+        var refused = await Assert.ThrowsAsync<NotSupportedException>(() => app.BuyAsync(Ada));
+
+        Assert.Contains("SubmitAfterCommit", refused.Message, StringComparison.Ordinal);
+    }
+
+    private static Task RefuseAsConsortium(Step step) => step == Step.Request
+        ? throw new SynodProblemException(403, new Problem("urn:synod:problem:" + ProblemCodes.NotYours, "Not yours."))
+        : Task.CompletedTask;
+
     private static async Task DieAsync(Shop shop, string customer, Step step)
     {
         await using var dying = new ShopInstance(shop);
