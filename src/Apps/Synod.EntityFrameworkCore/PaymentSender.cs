@@ -23,6 +23,12 @@ internal sealed class PaymentSender(PaymentRuntime runtime, ISynodClient client,
             {
                 // An earlier try has used up this id.
             }
+            catch (SynodProblemException e) when (e.Problem.Code == ProblemCodes.NotYours)
+            {
+                // A member may give only ids that begin with its name, which that of a reservation does not.
+                throw new NotSupportedException(
+                    $"Pay cannot reserve in '{ledger}', which is a consortium's ledger. Save '{payment.Id}' with SubmitAfterCommit.", e);
+            }
         }
     }
 
@@ -66,7 +72,7 @@ internal sealed class PaymentSender(PaymentRuntime runtime, ISynodClient client,
     }
 
     // A replacement leaves exactly the transaction that a plain call would have made. But the ledger decides it anew, so a bound, a
-    // changed chart or a payer on another shard can refuse it, and a consortium always does. None of these can refuse a capture.
+    // changed chart or a payer on another shard can refuse it. None of these can refuse a capture.
     private async Task<SynodProblemException?> PayFromAsync(TransactionId attempt, SubmitTransaction payment)
     {
         var refusal = await TryAsync(payment with { Replaces = attempt });

@@ -63,8 +63,9 @@ internal static class PaymentRules
     public static bool MayVoid(PaymentState state) => state is PaymentState.Abandoned or PaymentState.Dismissed;
 
     /// <summary>True if the ledger has decided against a command. A wrong key, an overload or a proxy's error is no decision.</summary>
-    public static bool IsFinal(SynodProblemException refusal) =>
-        refusal is { Status: 400 or 404 or 409 or 410 or 413 or 422, Problem.Code: not ("" or ProblemCodes.UpgradeIncomplete) };
+    public static bool IsFinal(SynodProblemException refusal) => refusal
+        is { Status: 400 or 404 or 409 or 410 or 413 or 422, Problem.Code: not ("" or ProblemCodes.UpgradeIncomplete) }
+        or { Problem.Code: ProblemCodes.NotYours };
 
     /// <summary>True if the refusal says that a pending transaction has ended without being posted.</summary>
     public static bool IsReleased(Problem refusal) =>
