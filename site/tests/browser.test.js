@@ -43,7 +43,7 @@ for (const [query, expected] of [
   ['debit limit', 'docs/reference/api/accounts.html'],
   ['shard-full', 'docs/reference/limits.html'],
   ['SubmitAsync', 'dotnet/Synod.Client.ISynodClient.html'],
-  ['--max-format', 'docs/operate/upgrades.html'],
+  ['--max-format', 'docs/reference/compatibility.html'],
 ]) {
   test(`a search for ${query} shows ${expected} among the first three`, async () => {
     const first = (await searchFor(query)).slice(0, 3).map(link => link.split(/[#?]/)[0]);

@@ -7,7 +7,7 @@ namespace Synod.Tidy;
 public partial class OldVersionTests
 {
     private static readonly string[] PagesAboutVersions =
-        ["docs/operate/upgrade-to-2.md", "docs/operate/upgrades.md", "docs/reference/compatibility.md", "docs/reference/formats.md"];
+        ["docs/operate/upgrade.md", "docs/reference/compatibility.md", "docs/reference/formats.md"];
 
     // The version that was measured is part of a figure's method, so it stays with the figure.
     private static readonly string[] PagesWithMeasurements = ["docs/reference/benchmarks.md"];

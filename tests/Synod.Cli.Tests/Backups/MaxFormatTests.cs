@@ -5,7 +5,7 @@ using static Synod.Cli.Tests.Following;
 
 namespace Synod.Cli.Tests;
 
-/// <summary><c>--max-format</c> of a server, a read replica and a restore (docs/operate/upgrades.md).</summary>
+/// <summary><c>--max-format</c> of a server, a read replica and a restore (docs/reference/compatibility.md).</summary>
 public sealed class MaxFormatTests : IDisposable
 {
     private const string Grant = "transfer --debit a0 --credit holder --amount 5 --minor-units --id grant --expires-at 2200-01-01";
