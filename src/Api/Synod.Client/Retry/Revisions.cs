@@ -1,6 +1,6 @@
 namespace Synod.Client;
 
-/// <summary>Makes a change without a revision safe to resend (docs/concepts/idempotency.md, "Changes without an id").</summary>
+/// <summary>Makes a change without a revision safe to resend (docs/reference/retries.md, "Changes without an id").</summary>
 internal static class Revisions
 {
     /// <summary>

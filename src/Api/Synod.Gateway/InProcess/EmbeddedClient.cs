@@ -10,7 +10,7 @@ namespace Synod.Embedded;
 /// client's other requests to <see cref="EmbeddedRoutes"/>. Both ways share the wait for declarations, the limit of calls and the retries.
 /// </summary>
 /// <remarks>
-/// The direct calls differ from their routes in a few errors, which docs/concepts/deployment-modes.md lists. The detail of a malformed one
+/// The direct calls differ from their routes in a few errors, which docs/reference/modes.md lists. The detail of a malformed one
 /// names the argument, and not the JSON field.
 /// </remarks>
 internal sealed partial class EmbeddedClient(
