@@ -13,6 +13,7 @@ public partial class QuoteTests
     [InlineData("README.md")]
     [InlineData("docs/quickstart.md")]
     [InlineData("docs/guides/billing.md")]
+    [InlineData("docs/guides/more-billing.md")]
     [InlineData("docs/guides/chat-budget.md")]
     [InlineData("docs/guides/credits.md")]
     [InlineData("docs/guides/dotnet.md")]
