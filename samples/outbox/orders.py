@@ -1,7 +1,7 @@
 """Keeps a shop's database in step with its ledger: `python orders.py DATABASE send|follow`.
 
 Run both loops under a supervisor. Either may be killed at any moment, or run in several processes at once.
-An order stays due until it is paid. To decline or cancel orders, reserve first: see docs/guides/recipes.md.
+An order stays due until it is paid. To decline or cancel orders, reserve first: see docs/guides/more-recipes.md.
 """
 
 import os

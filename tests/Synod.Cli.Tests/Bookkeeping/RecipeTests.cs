@@ -3,16 +3,18 @@ using System.Text.RegularExpressions;
 namespace Synod.Cli.Tests;
 
 /// <summary>
-/// docs/guides/recipes.md, line by line, and the mistakes that its commands can be typed with. If the line after a block says "prints" or
+/// The pages of recipes, line by line, and the mistakes that their commands can be typed with. If the line after a block says "prints" or
 /// "is refused with" before a text in backticks, that is the outcome of the block's last command.
 /// </summary>
 public sealed partial class RecipeTests : IAsyncLifetime, IDisposable
 {
     private const string Transfer = "transfer --id t --debit a --credit b ";
 
-    private static readonly Dictionary<string, string> Recipes =
-        File.ReadAllText(Checkout.PathOf("docs/guides/recipes.md")).ReplaceLineEndings("\n").Split("\n## ")
-            .Where(section => Block().IsMatch(section)).ToDictionary(section => section.Split('\n')[0]);
+    private static readonly string[] Pages = ["docs/guides/recipes.md", "docs/guides/more-recipes.md"];
+
+    private static readonly Dictionary<string, string> Recipes = Pages
+        .SelectMany(page => File.ReadAllText(Checkout.PathOf(page)).ReplaceLineEndings("\n").Split("\n## "))
+        .Where(section => Block().IsMatch(section)).ToDictionary(section => section.Split('\n')[0]);
 
     private readonly Scratch _directory = new();
     private RunningServer _server = null!;
