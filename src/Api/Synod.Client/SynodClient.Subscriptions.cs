@@ -1,6 +1,6 @@
 namespace Synod.Client;
 
-/// <content>The operator's view of the subscriptions of an application's grains (docs/guides/orleans.md).</content>
+/// <content>The operator's view of the subscriptions of an application's grains (docs/reference/orleans.md).</content>
 public sealed partial class SynodClient
 {
     internal async Task<IReadOnlyList<SubscriptionDetails>> ListSubscriptionsAsync(CancellationToken cancellationToken) =>

@@ -23,7 +23,7 @@ public static class GatewayApplication
     /// </para>
     /// <para>
     /// In an Orleans silo with <c>AddSynodLedger().AddSynodClient()</c> it adds only endpoints, which check API keys. The console is then
-    /// at <c>/synod/</c> (docs/guides/orleans.md).
+    /// at <c>/synod/</c> (docs/reference/orleans.md).
     /// </para>
     /// </remarks>
     /// <exception cref="InvalidOperationException">The application has no ledger.</exception>
