@@ -4,14 +4,16 @@ using System.Text.RegularExpressions;
 
 namespace Synod.EndToEnd;
 
-/// <summary>Follows the tutorial as a reader does: <c>dotnet new synod</c>, from packages, in a folder without a checkout.</summary>
+/// <summary>Follows the Orleans guide as a reader does: <c>dotnet new synod</c>, from packages, in a folder without a checkout.</summary>
 [Collection(nameof(PackageFeed))]
 [Trait("Tier", "Long")]
 public sealed class TutorialTests(PackageFeed feed) : IDisposable
 {
     private const string Ready = "The console is at ";
 
-    private static readonly string Page = File.ReadAllText(Checkout.PathOf("docs/guides/orleans-tutorial.md"));
+    private static readonly string Section =
+        File.ReadAllText(Checkout.PathOf("docs/guides/orleans.md")).Split("\n## Start from the template\n")[1];
+
     private static readonly string[] Commands = FirstBlock("sh").Split('\n');
 
     private readonly GeneratedApp _app = new(feed);
@@ -56,8 +58,18 @@ public sealed class TutorialTests(PackageFeed feed) : IDisposable
         Assert.Contains(" 0 Warning(s)", await _app.RunAsync($"dotnet build {name} -p:NuGetAudit=false"), StringComparison.Ordinal);
     }
 
+    [FactIf(Has.Linux)]
+    public async Task It_has_the_instructions_for_coding_agents_under_its_own_name()
+    {
+        var instructions = await File.ReadAllTextAsync(Checkout.PathOf("templates/synod/AGENTS.md"));
+
+        await _app.CreateAsync($"{Commands[0]} && {Commands[1].Replace("Shop", "Bakery")}");
+
+        Assert.Equal(instructions.Replace("Shop", "Bakery"), await File.ReadAllTextAsync(_app["Bakery/AGENTS.md"]));
+    }
+
     private static string FirstBlock(string language) =>
-        Regex.Match(Page, $"```{language}\n(.*?)\n```", RegexOptions.Singleline).Groups[1].Value;
+        Regex.Match(Section, $"```{language}\n(.*?)\n```", RegexOptions.Singleline).Groups[1].Value;
 
     private async Task WhileItRunsAsync(string command, Func<string, string, Task> useConsole)
     {
