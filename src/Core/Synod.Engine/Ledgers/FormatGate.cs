@@ -238,12 +238,12 @@ public sealed partial class FormatGate(IStoreFormat? store, TimeProvider time) :
     }
 
     /// <summary>The store's format is already above <c>--max-format</c>.</summary>
-    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    /// <seealso href="docs/reference/compatibility.md#keep-a-rollback-possible"/>
     [LoggerMessage(EventId = 2306, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogAboveMaxFormat(ILogger log, string warning);
 
     /// <summary>The store's format rises, so older versions can no longer open it.</summary>
-    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    /// <seealso href="docs/reference/compatibility.md#keep-a-rollback-possible"/>
     [LoggerMessage(EventId = 2307, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogRaising(ILogger log, string warning);
 }

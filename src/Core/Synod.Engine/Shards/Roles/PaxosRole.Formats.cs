@@ -68,7 +68,7 @@ internal sealed partial class PaxosRole
     }
 
     /// <summary>A request needs a store format that cannot be raised now.</summary>
-    /// <seealso href="docs/operate/upgrades.md#keep-a-rollback-possible"/>
+    /// <seealso href="docs/reference/compatibility.md#keep-a-rollback-possible"/>
     [LoggerMessage(EventId = 2209, Level = LogLevel.Warning, Message = "{Shard} refuses {Feature}. {Reason}")]
     private static partial void LogFeatureRefused(ILogger log, ShardKey shard, string feature, string reason);
 }
