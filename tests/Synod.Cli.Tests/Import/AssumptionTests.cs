@@ -52,6 +52,9 @@ public sealed class AssumptionTests
     [InlineData("11/03/02 11/03/04", "? dates dmy | dates mdy | dates ymd")]
     [InlineData("020326 250326", "? dates dmy | dates ymd")]
     [InlineData("03022026 03042026", "? dates dmy | dates mdy")]
+    [InlineData("03.04.2026 03.09.2026", "? dates dmy | dates mdy")]
+    [InlineData("26-Mar-02 26-Mar-25", "? dates dmy | dates ymd")]
+    [InlineData("26MAR02 26MAR25", "? dates dmy | dates ymd")]
     public async Task Two_orders_that_fit_are_a_question_and_the_only_one(string dates, string outcome) =>
         Assert.Equal(outcome, await Downloads.OutcomeAsync(DatedBy(dates), Euro));
 
@@ -62,6 +65,9 @@ public sealed class AssumptionTests
     [InlineData("26-03-02 26-03-31", "", "2026-03-02 2026-03-31")]
     [InlineData("02.03.26 31.03.26", "", "2026-03-02 2026-03-31")]
     [InlineData("03/02/26 03/25/26", "", "2026-03-02 2026-03-25")]
+    [InlineData("03.04.2026 03.25.2026", "", "2026-03-04 2026-03-25")]
+    [InlineData("26-Mar-02 26-Mar-25", "--dates ymd", "2026-03-02 2026-03-25")]
+    [InlineData("02-Mar-26 31-Mar-26", "", "2026-03-02 2026-03-31")]
     public async Task The_order_is_given_or_is_the_only_one_that_fits(string dates, string answers, string days) =>
         Assert.Equal(days, await DaysOfAsync(DatedBy(dates), answers));
 
@@ -74,6 +80,11 @@ public sealed class AssumptionTests
         Assert.Equal("2025-12-18 2025-12-22", await DaysOfAsync(TwoDays, "--date-column entry_date"));
         Assert.Equal("Date", (await Downloads.MapOfAsync(Agreeing, Euro)).EffectiveAt);
     }
+
+    [Fact]
+    public async Task A_statement_of_one_day_does_not_show_which_column_dates_the_lines() => Assert.Equal(
+        "? date-column Statement Date | date-column Entry Date",
+        await Downloads.OutcomeAsync("Statement Date,Entry Date,Text,Amount\n2026-03-02,2026-03-02,Tea,-4.00\n", Euro));
 
     [Theory]
     [InlineData("--date-column Text", "none of its columns is the date 'Text' of --date-column")]
