@@ -126,8 +126,8 @@ public class CheckTests
 
     [Fact]
     public async Task A_payment_is_dated_by_its_completion_if_the_file_shows_no_difference() => Assert.Equal(
-        "Date completed (UTC)",
-        (await Downloads.MapOfAsync("Date started (UTC),Date completed (UTC),Amount\n2026-03-02,2026-03-02,-€4.00\n", "")).EffectiveAt);
+        "Completed Date",
+        (await Downloads.MapOfAsync("Started Date,Completed Date,Amount\n2026-03-02,2026-03-02,-€4.00\n", "")).EffectiveAt);
 
     private static async Task<Rehearsal> RunAsync(string file, string answers, params string[] figures) =>
         await Downloads.RunAsync(await Downloads.MapOfAsync(file, answers), Encoding.UTF8.GetBytes(file), figures);

@@ -52,7 +52,7 @@ public class DateTextTests
 
     [Theory]
     [InlineData("Oct 2, 2026 1:05:33 PM PDT|Nov 2, 2026 1:05:33 p.m. PST", "2026-11-02T21:05:33Z")]
-    [InlineData("02.03.2026 10:00:00 UTC|02.03.2026 23:00:00 GMT+9", "2026-03-02T14:00:00Z")]
+    [InlineData("22.02.2026 10:00:00 UTC|02.03.2026 23:00:00 GMT+9", "2026-03-02T14:00:00Z")]
     [InlineData("2026-03-02 10:00:00 +0530", "2026-03-02T04:30:00Z")]
     [InlineData("Mon, 02 Mar 2026 10:00 CET", "2026-03-02T09:00:00Z")]
     [InlineData("20260302120000[0:GMT]|20260302120000.000[-5:EST]", "2026-03-02T17:00:00Z")]
@@ -62,7 +62,7 @@ public class DateTextTests
     [InlineData("Pending|Pending|Pending|2  Sept  2026", "2026-09-02T00:00:00Z")]
     [InlineData("2 gen 2026|2 mar 2026|2 mag 2026|2 ott 2026", "2026-10-02T00:00:00Z")]
     [InlineData("2 febbraio 2026 9:30|2 Luglio 2026 10:00", "2026-07-02T10:00:00Z")]
-    [InlineData("02-DIC-25|02-SET-26", "2026-09-02T00:00:00Z")]
+    [InlineData("31-DIC-25|02-SET-26", "2026-09-02T00:00:00Z")]
     [InlineData("2. März 2026|2. Okt. 2026", "2026-10-02T00:00:00Z")]
     [InlineData("2 févr. 2026|2 AOÛT 2026", "2026-08-02T00:00:00Z")]
     [InlineData("2 de enero de 2026|2 de abr. de 2026", "2026-04-02T00:00:00Z")]

@@ -46,11 +46,11 @@ public class JournalTests
         """)]
     [InlineData("""
         Datum;Beleg;Konto;Betrag;S/H
-        02.03.2026;A;Bank;120,00;S
-        03.03.2026;B;Bank;50,00;H
-        03.03.2026;B;Rent;50,00;S
-        02.03.2026;A;Sales;100,00;H
-        02.03.2026;A;VAT;20,00;H
+        22.03.2026;A;Bank;120,00;S
+        23.03.2026;B;Bank;50,00;H
+        23.03.2026;B;Rent;50,00;S
+        22.03.2026;A;Sales;100,00;H
+        22.03.2026;A;VAT;20,00;H
         """)]
     [InlineData("""
         Date,Description,Account,Amount

@@ -74,7 +74,7 @@ public class LineTests
     [InlineData(Two, Euro, "? accounts Account | accounts none")]
     [InlineData(Two, Euro + " --accounts Account", "bank:Card -200, bank:Giro -400 in 2")]
     [InlineData(Two, Euro + " --accounts none", "bank -600 in 2")]
-    [InlineData("Auftragskonto;Buchungstag;Betrag\n11;02.03.2026;-4,00\n22;03.03.2026;-2,00\n", Euro, "bank:11 -400, bank:22 -200 in 2")]
+    [InlineData("Auftragskonto;Buchungstag;Betrag\n11;22.03.2026;-4,00\n22;23.03.2026;-2,00\n", Euro, "bank:11 -400, bank:22 -200 in 2")]
     [InlineData(
         "Date,Account,Amount,Balance\n2026-03-02,A,-4.00,6.00\n2026-03-03,B,-2.00,50.00\n2026-03-04,A,-1.00,5.00\n", Euro,
         "bank:A -500, bank:B -200 in 3")]
@@ -136,7 +136,7 @@ public class LineTests
     [InlineData("No.,Date,Text,Amount\n7,2026-03-02,Tea,-4.00", "No.,Date,Text,Amount\n1,2026-03-02,Tea,-4.00")]
     [InlineData("ID,Date,Text,Amount\n1,2026-03-01,Bus,-1.00\n2,2026-03-02,Tea,-4.00", "ID,Date,Text,Amount\n1,2026-03-02,Tea,-4.00")]
     [InlineData("Date,Payee,Category,Amount\n2026-03-02,Tea,Food,-4.00", "Date,Payee,Category,Amount\n2026-03-02,Tea,Fun,-4.00")]
-    [InlineData("Date,Text,Amount,Balance\n2026-03-02,Tea,-4.00,1.00", "Betrag;Saldo;Text;Datum\n-4;9,00;TEA;02.03.2026")]
+    [InlineData("Date,Text,Amount,Balance\n2026-03-22,Tea,-4.00,1.00", "Betrag;Saldo;Text;Datum\n-4;9,00;TEA;22.03.2026")]
     [InlineData("Date,Reference,Amount\n2026-03-02,FEE,-4.00", "Date,Reference,Amount\n2026-02-02,FEE,-4.00\n2026-03-02,FEE,-4.00")]
     public async Task An_id_is_made_of_what_the_bank_never_changes(string one, string other)
     {

@@ -202,7 +202,7 @@ public sealed class OverlapTests : IAsyncLifetime, IDisposable
         var (file, map) = (_directory.Write("download", text), _directory["map.json"]);
         string[] sign = text.Contains("Amount", StringComparison.Ordinal) ? ["--positive", "in"] : [];
         var suggested = await _server.RunAsync(
-            ["import", file, "--suggest", map, "--yes", "--asset", "EUR/2", "--account", "bank", .. sign]);
+            ["import", file, "--suggest", map, "--yes", "--asset", "EUR/2", "--account", "bank", "--dates", "dmy", .. sign]);
         var run = await _server.RunAsync(["import", file, "--map", map, "--create-ledger", "--ledger", _ledger, .. options]);
         Assert.True(run.Code is ExitCode.Ok or ExitCode.LinesRefused, text + suggested.Out + suggested.Error + run.Error);
         return run.Out;

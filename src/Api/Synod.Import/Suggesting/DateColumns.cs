@@ -19,14 +19,14 @@ internal sealed class DateColumns
     {
         _table = table;
         _date = date;
-        _order = answers.Of(AnswerOption.Dates) ?? FindProvedOrder();
+        _order = answers.Of(AnswerOption.Dates) ?? (date.Dates.Readings is [var only] ? DateStudy.OrderOf(only) : null);
         _zones = answers.AllOf(AnswerOption.Zone) is [_, ..] given
             ? given.Select(text => text.Split('=')).DistinctBy(zone => zone[0]).ToDictionary(zone => zone[0], zone => zone[1])
             : null;
         ColumnQuestion = isGiven ? null : AskForColumn();
     }
 
-    /// <summary>The question which column dates the lines; null if all columns of dates agree.</summary>
+    /// <summary>The question which column dates the lines; null if that is settled.</summary>
     public OpenQuestion? ColumnQuestion { get; }
 
     /// <summary>True if the newest line stands first; null if the dates do not show that, or are still in question.</summary>
@@ -69,16 +69,6 @@ internal sealed class DateColumns
             ? $"line {line.Number.Grouped()} is dated {day.ToString("d MMMM yyyy", CultureInfo.InvariantCulture)}"
             : null;
 
-    // A day above 12 in any column tells the day from the month. Another column does not show where the year stands, since its dates may
-    // lie in the future, and two digits for such a year fit only as a day.
-    private string? FindProvedOrder()
-    {
-        var mayBeYearFirst = _date.Dates.Readings.Any(format => DateStudy.OrderOf(format) == DateStudy.YearFirst);
-        return _table.Columns.Where(column => column.IsDate && !mayBeYearFirst).Prepend(_date)
-            .Select(column => column.Dates.Readings is [var only] ? DateStudy.OrderOf(only) : null)
-            .FirstOrDefault(order => order is not null);
-    }
-
     // Null while the order is in question.
     private DateText? FormatOf(ColumnStudy column) => column.Dates.Readings is [var only]
         ? only
@@ -89,14 +79,17 @@ internal sealed class DateColumns
         var all = _table.Columns.Where(column => column.IsDate && column.Dates.Count * 2 >= _date.Dates.Count).Prepend(_date).Distinct()
             .Select(column => (Column: column, Format: FormatOf(column) ?? column.Dates.Readings[0])).ToArray();
         int CountDays(TableRow row) => all.Select(one => DayOf(one.Column.In(row), one.Format)).OfType<DateTime>().Distinct().Count();
-        if (all.Length == 1 || _table.Sample.FirstOrDefault(row => CountDays(row) > 1) is not { } line)
+        var line = _table.Sample.FirstOrDefault(row => CountDays(row) > 1);
+
+        // Columns that agree may differ in the next file, so the name must then say that this one dates the lines.
+        if (all.Length == 1 || (line is null && _date.Says.IsWholly(ColumnRole.Date)))
         {
             return null;
         }
 
         // The cell is quoted as it stands, since its order may be in question too.
-        OpenReading Way(ColumnStudy column) =>
-            new(AnswerOption.DateColumn.Name, column.Name, $"line {line.Number.Grouped()} is dated '{column.In(line)}'");
+        OpenReading Way(ColumnStudy column) => new(
+            AnswerOption.DateColumn.Name, column.Name, line is null ? null : $"line {line.Number.Grouped()} is dated '{column.In(line)}'");
         return OpenQuestion.Choosing("Which column has the date on which a line is booked?", [.. all.Select(one => Way(one.Column))]);
     }
 }

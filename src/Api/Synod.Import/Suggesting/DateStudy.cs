@@ -4,9 +4,6 @@ namespace Synod.Import;
 /// <param name="formats">The formats that it begins with.</param>
 internal sealed class DateStudy(IReadOnlyList<DateText> formats)
 {
-    /// <summary>The answer of <c>--dates</c> for a year of two digits that stands first.</summary>
-    public const string YearFirst = "ymd";
-
     // A ledger accepts no earlier date, so a reading that gives one does not fit.
     private const int FirstYear = 1970;
 
@@ -15,12 +12,12 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
 
     private static readonly string[] Days =
     [
-        "yyyy-MM-dd", "yyyy/M/d", "yyyy.M.d", "yyyyMMdd", "d/M/yyyy", "M/d/yyyy", "d-M-yyyy", "M-d-yyyy", "d.M.yyyy", "d.M.yyyy.",
-        "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy", "d MMM yy",
-        "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "yy/M/d", "yy-M-d", "yy.M.d", "ddMMyyyy", "MMddyyyy", "ddMMyy", "MMddyy",
-        "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日", "d. M. yyyy", "ddMMMyyyy", "ddMMMyy", "d MMM, yyyy",
-        "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy", "yyyy:M:d", "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd",
-        "d. MMM yyyy",
+        "yyyy-MM-dd", "yyyy/M/d", "yyyy.M.d", "yyyyMMdd", "d/M/yyyy", "M/d/yyyy", "d-M-yyyy", "M-d-yyyy", "d.M.yyyy", "M.d.yyyy",
+        "d.M.yyyy.", "d MMM yyyy", "d-MMM-yyyy", "d/MMM/yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy", "MMM d yyyy", "d-MMM-yy",
+        "yy-MMM-d", "d MMM yy", "yy MMM d", "d/M/yy", "M/d/yy", "d-M-yy", "M-d-yy", "d.M.yy", "M.d.yy", "yy/M/d", "yy-M-d", "yy.M.d",
+        "ddMMyyyy", "MMddyyyy", "ddMMyy", "MMddyy", "yyMMdd", "yyyy-M-d", "yyyy.M.d.", "yyyy. M. d.", "yyyy年M月d日", "d. M. yyyy",
+        "ddMMMyyyy", "ddMMMyy", "yyMMMdd", "d MMM, yyyy", "yyyy-MMM-d", "MMM-d-yyyy", "ddd, d MMM yyyy", "ddd MMM d yyyy", "yyyy:M:d",
+        "d:M:yyyy", "M:d:yyyy", "yyyy_M_d", "yyyy MM dd", "d. MMM yyyy",
     ];
 
     private static readonly string[] Times =
@@ -48,13 +45,12 @@ internal sealed class DateStudy(IReadOnlyList<DateText> formats)
     public IReadOnlyList<DateText> Readings =>
         _formats.Where(format => OrderOf(format) is not null).DistinctBy(OrderOf).ToArray() is [_, ..] ordered ? ordered : [_formats[0]];
 
-    /// <summary>The answer of <c>--dates</c> that chooses a format; null if it has a month's name, or a full year first.</summary>
+    /// <summary>The answer of <c>--dates</c> that chooses a format; null if it begins with a full year.</summary>
     public static string? OrderOf(DateText format) => format.Format switch
     {
-        var text when text.Contains("MMM", StringComparison.Ordinal) => null,
         ['d', ..] => "dmy",
         ['M', ..] => "mdy",
-        ['y', 'y', not 'y', ..] => YearFirst,
+        ['y', 'y', not 'y', ..] => "ymd",
         _ => null,
     };
 

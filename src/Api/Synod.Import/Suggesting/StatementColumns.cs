@@ -15,7 +15,7 @@ internal sealed class StatementColumns
         IsOfStatementFormat = isOfStatementFormat;
         var given = answers.Of(AnswerOption.DateColumn) is { } name ? FindDate(name) : null;
         Date = given
-            ?? Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(IsOtherDay).FirstOrDefault()
+            ?? Named(ColumnRole.Date).Where(c => c.IsDate).OrderBy(c => c.Says.IsWholly(ColumnRole.ValueDate)).FirstOrDefault()
             ?? All.FirstOrDefault(c => c.IsDate)
             ?? throw Lacks("date", UnknownDate());
         Dates = new DateColumns(table, answers, Date, isGiven: given is not null || isOfStatementFormat);
@@ -71,10 +71,6 @@ internal sealed class StatementColumns
             .. lasting.Where(c => c.Says.IsWholly(ColumnRole.Reference) || c.Says.IsWholly(ColumnRole.Id)),
         ];
     }
-
-    // Among columns that agree, names decide: ids depend on the date, so two downloads must agree on its column.
-    private static bool IsOtherDay(ColumnStudy column) =>
-        column.Says.IsWholly(ColumnRole.ValueDate) || column.Says.Words.Any(word => word is "started" or "initiated");
 
     private ColumnStudy FindDate(string name) =>
         TableColumns.Find(Table.Header, [name], out _).TryGetValue(name, out var at) && All[at].IsDate
