@@ -167,9 +167,12 @@ public sealed class AssumptionTests
     }
 
     [Theory]
-    [InlineData("Deposit,60.00", "Purchase,-15.00", "wallet 4500 in 2")]
-    [InlineData("Deposit,-15.00", "Purchase,60.00", "wallet 4500 in 2")]
-    [InlineData("Deposit,60.00", "Purchase,15.00", "stopped by Purchase")]
+    [InlineData("Deposit,60.00,", "Purchase,-15.00,", "wallet 4500 in 2")]
+    [InlineData("Deposit,-15.00,", "Purchase,60.00,", "wallet 4500 in 2")]
+    [InlineData("Deposit,60.00,", "Purchase,15.00,", "stopped by Purchase")]
+    [InlineData("Deposit,60.00,", "Gift,15.00,", "wallet 7500 in 2")]
+    [InlineData("Ada,60.00,CR", "Shoes,-15.00,", "wallet 4500 in 2")]
+    [InlineData("Shoes,60.00,", "Shoes,15.00,CR", "stopped by CR")]
     public async Task The_words_of_a_credit_normal_account_fit_a_wallet_or_a_debt(string first, string second, string outcome)
     {
         var map = ImportMap.Parse("""
@@ -178,7 +181,7 @@ public sealed class AssumptionTests
                                "amount": { "column": "Amount" }, "effectiveAt": "Date" },
               "accounts": [{ "match": "*", "overdraft": "unlimited" }], "rules": [{ "from": "income", "to": "expenses" }] }
             """);
-        var file = $"Date,Text,Amount\n2026-03-02,{first}\n2026-03-03,{second}\n";
+        var file = $"Date,Text,Amount,Mark\n2026-03-02,{first}\n2026-03-03,{second}\n";
 
         Assert.Equal(outcome, await Downloads.OutcomeAsync(map, Encoding.UTF8.GetBytes(file)));
     }
