@@ -14,6 +14,9 @@ internal sealed class UnreadDirections : ILineAudit
     // The first line of each word, for each column and direction.
     private readonly Dictionary<(int Column, string Word, bool IsIncoming), Mark> _marks = [];
 
+    // The directions of the lines that leave a column empty.
+    private readonly HashSet<(Column Column, bool IsIncoming)> _unmarked = [];
+
     // The incoming lines less the outgoing ones, without those that are called refunds.
     private long _incomingLead;
     private bool _isCreditNormal;
@@ -51,7 +54,13 @@ internal sealed class UnreadDirections : ILineAudit
         foreach (var column in _columns)
         {
             var cell = row.Line.Fields.ElementAtOrDefault(column.At) ?? "";
-            if (column.IsStatus != isLeftOut || WrittenNumber.IsEmpty(cell) || column.FindWord(cell) is not { } word)
+            if (WrittenNumber.IsEmpty(cell))
+            {
+                _unmarked.Add((column, sign > 0));
+                continue;
+            }
+
+            if (column.IsStatus != isLeftOut || column.FindWord(cell) is not { } word)
             {
                 continue;
             }
@@ -87,8 +96,11 @@ internal sealed class UnreadDirections : ILineAudit
         Mark[] Find(bool isDebt) => [.. _marks.Values.Where(mark => Contradicts(mark, [.. words[mark.Column]], isDebt))];
 
         // A credit-normal account is a customer's wallet, which a deposit raises, or a card's debt, which a purchase raises. All words of
-        // the file must fit the same one.
-        return _isCreditNormal && Find(isDebt: true) is [] ? [] : Find(isDebt: false);
+        // the file must fit the same one. A card marks only its refunds, so such a mark on a line like the others is not a wallet's.
+        var asDebt = _isCreditNormal ? Find(isDebt: true) : null;
+        return asDebt is not null && asDebt.All(mark => _unmarked.Contains((mark.Column, mark.IsIncoming)))
+            ? asDebt.Select(mark => mark with { IsIncoming = !mark.IsIncoming })
+            : Find(isDebt: false);
     }
 
     private bool Contradicts(Mark mark, string[] wordsOfColumn, bool isDebt)
