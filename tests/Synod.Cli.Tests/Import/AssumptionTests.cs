@@ -36,12 +36,17 @@ public sealed class AssumptionTests
         Assert.Equal(outcome, await Downloads.OutcomeAsync(file, $"{Euro} {answers}"));
 
     [Theory]
-    [InlineData("DEVİR", "bank -1000 in 1")]
-    [InlineData("NİSAN DEVRİ", "stopped by NİSAN DEVRİ")]
-    public async Task Next_months_carried_balance_is_left_out_or_stops_the_import(string text, string outcome)
+    [InlineData(Carried, "--not-booked DEVİR", "2026-04-01,DEVİR,480.00,480.00", "bank -1000 in 1")]
+    [InlineData(Carried, "--not-booked DEVİR", "2026-04-01,NİSAN DEVRİ,480.00,480.00", "stopped by NİSAN DEVRİ")]
+    [InlineData(Carried, "--not-booked DEVİR", "2026-04-01,DEVİR,0.00,0.00\n2026-04-02,Pay,480.00,480.00", "bank 47000 in 2")]
+    [InlineData(Carried, "--booked DEVİR", "2026-04-01,Pay,480.00,480.00", "bank 47000 in 2")]
+    [InlineData(Header + Lines, "", "2026-04-01,DEVİR,480.00,480.00", "stopped by DEVİR")]
+    [InlineData(Header + Lines, "", "April,,,\n2026-04-01,DEVİR,480.00,480.00", "stopped by DEVİR")]
+    [InlineData(Header + Lines, "", "2026-04-01,Tea,480.00,480.00", "bank 47000 in 2")]
+    public async Task Next_months_carried_balance_is_left_out_or_stops_the_import(string file, string answers, string rows, string outcome)
     {
-        var map = await Downloads.MapOfAsync(Carried, Euro + " --not-booked DEVİR");
-        var next = $"{Header}2026-04-01,{text},480.00,480.00\n2026-04-03,Tea,-10.00,470.00\n";
+        var map = await Downloads.SavedMapOfAsync(file, $"{Euro} {answers}");
+        var next = $"{Header}{rows}\n2026-04-03,Tea,-10.00,470.00\n";
 
         Assert.Equal(outcome, await Downloads.OutcomeAsync(map, Encoding.UTF8.GetBytes(next)));
     }
@@ -140,6 +145,30 @@ public sealed class AssumptionTests
 
         Assert.Equal(isProved, run!.Confirmation is null);
         Assert.Equal(isProved, !run.Checks[0].Detail.EndsWith("do not end at the 180.00 in line 2", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("Mwisho: 480.00\n" + Header + Lines)]
+    [InlineData("Mwanzo: 800.00\nMwisho: 480.00\n" + Header + Lines)]
+    [InlineData("Closing balance on 2026-03-31: 480.00\n" + Header + Lines)]
+    [InlineData("Mwanzo: 800.00\nMwisho: 480.00\nDate,Text,Amount\n2026-03-05,Grocer,-20.00\n2026-03-09,Rent,-300.00\n")]
+    [InlineData("Mwanzo: 900.00\nMwisho: 480.00\n" + Header
+        + "2026-03-09,Rent,-300.00,480.00\n2026-03-05,Grocer,-20.00,780.00\n2026-03-02,Gas,-100.00,800.00\n")]
+    public async Task A_later_file_that_is_cut_off_stops_whatever_its_figures_are_called(string file)
+    {
+        var map = await Downloads.SavedMapOfAsync(file, Euro);
+        var cutOff = string.Join('\n', file.Split('\n')[..^2]);
+
+        Assert.Null(await Downloads.ObjectionAsync(map, file));
+        Assert.StartsWith("the lines do not end at the ", await Downloads.ObjectionAsync(map, cutOff), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_figure_that_the_first_file_did_not_reach_stops_no_later_one()
+    {
+        const string Limited = "Kikomo: 2,000.00\n" + Header + Lines;
+
+        Assert.Null(await Downloads.ObjectionAsync(await Downloads.SavedMapOfAsync(Limited, Euro), Limited));
     }
 
     [Fact]

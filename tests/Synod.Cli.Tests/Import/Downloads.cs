@@ -35,6 +35,10 @@ internal static class Downloads
     public static async Task<ImportMap> MapOfAsync(string text, string answers) =>
         ImportMap.Parse(MapText.Write(await SuggestAsync(Encoding.UTF8.GetBytes(text), answers)));
 
+    /// <summary>The mapping that <c>--suggest</c> saves, after its dry run of the whole file.</summary>
+    public static async Task<ImportMap> SavedMapOfAsync(string text, string answers) =>
+        ImportMap.Parse(MapText.Write((await TryAsync(Encoding.UTF8.GetBytes(text), answers)).Suggestion));
+
     public static Task<string> OutcomeAsync(string text, string answers) => OutcomeAsync(Encoding.UTF8.GetBytes(text), answers);
 
     /// <summary>A file's result by its suggested mapping; or a question mark, and the answers that its questions take.</summary>

@@ -15,6 +15,7 @@ internal sealed class NonsenseBank
     private static readonly (string Format, string Order)[] DateFormats =
     [
         ("yyyy-MM-dd", "ymd"), ("dd/MM/yyyy", "dmy"), ("MM/dd/yyyy", "mdy"), ("dd.MM.yy", "dmy"), ("MM/dd/yy", "mdy"), ("yy-MM-dd", "ymd"),
+        ("dd.MM.yyyy", "dmy"), ("MM.dd.yyyy", "mdy"), ("dd-MMM-yy", "dmy"), ("yy-MMM-dd", "ymd"),
     ];
 
     // Names that the lists know, some of which suggest a wrong reading.
@@ -38,7 +39,8 @@ internal sealed class NonsenseBank
 
     public NonsenseBank(Random random)
     {
-        const string Features = "unsigned fee tax status balance opening table printed settled currency quoted totals english credit";
+        const string Features = "unsigned fee tax status balance opening table printed settled currency quoted totals english credit "
+            + "backwards";
         _random = random;
         _features = [.. Features.Split(' ').Where(_ => random.Next(5) < 2)];
         _words = _features.Contains("english") ? new(English) : [];
@@ -52,6 +54,9 @@ internal sealed class NonsenseBank
     /// <summary>True if its statements have their opening and closing balances above the table.</summary>
     public bool HasTotals => _features.Contains("totals");
 
+    /// <summary>True if its statements have a running balance.</summary>
+    public bool HasBalance => _features.Contains("balance");
+
     /// <summary>The normal side of the account in the user's books.</summary>
     public string NormalSide => _features.Contains("credit") ? "credit" : "debit";
 
@@ -59,7 +64,8 @@ internal sealed class NonsenseBank
 
     /// <summary>A month's statement.</summary>
     /// <param name="hasNews">True to add a kind of line that leaves the account alone.</param>
-    public NonsenseStatement Write(int month, bool hasNews)
+    /// <param name="carriesBalance">True to begin with a row that carries the balance over, and looks like a deposit.</param>
+    public NonsenseStatement Write(int month, bool hasNews, bool carriesBalance = false)
     {
         var start = _random.Next(100_000, 900_000);
         var balance = (long)start;
@@ -71,9 +77,10 @@ internal sealed class NonsenseBank
         }
 
         rows.Add(string.Join(',', _columns.Select(Word)));
-        if (_features.Contains("opening"))
+        var firstRow = rows.Count;
+        if (_features.Contains("opening") || carriesBalance)
         {
-            rows.Add(RowOf(new(2026, month, 1), "opening", start, 0, 0, "done", balance));
+            rows.Add(RowOf(new(2026, month, 1), carriesBalance ? "wage" : "opening", start, 0, 0, "done", balance));
         }
 
         for (var i = 0; i < Lines; i++)
@@ -92,6 +99,11 @@ internal sealed class NonsenseBank
         if (hasNews)
         {
             rows.Add(RowOf(new(2026, month, 20), "notice", _random.Next(2_000, 90_000), 0, 0, "done", balance));
+        }
+
+        if (_features.Contains("backwards"))
+        {
+            rows.Reverse(firstRow, rows.Count - firstRow);
         }
 
         var titles = HasTotals ? $"{Word("start")}: {Money(start)}\n{Word("end")}: {Money(balance)}\n" : "";

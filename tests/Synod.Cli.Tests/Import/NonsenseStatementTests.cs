@@ -30,10 +30,15 @@ public sealed class NonsenseStatementTests(ITestOutputHelper output)
             Assert.True(await ImportsAsync(map, first, seed), $"seed {seed}\n{first.File}");
             later += await ImportsAsync(map, bank.Write(month: 4, hasNews: false), seed) ? 1 : 0;
             await ImportsAsync(map, bank.Write(month: 4, hasNews: true), seed);
+            if (bank.HasBalance)
+            {
+                await ImportsAsync(map, bank.Write(month: 4, hasNews: false, carriesBalance: true), seed);
+            }
+
             if (bank.HasTotals)
             {
-                var cutOff = first with { File = string.Join('\n', first.File.Split('\n')[..^3]) };
-                Assert.True(await AnswerAsync(bank, cutOff, seed) is null, $"seed {seed}\n{cutOff.File}");
+                Assert.True(await AnswerAsync(bank, CutOff(first), seed) is null, $"seed {seed}\n{CutOff(first).File}");
+                await ImportsAsync(map, CutOff(bank.Write(month: 4, hasNews: false)), seed);
             }
         }
 
@@ -43,6 +48,9 @@ public sealed class NonsenseStatementTests(ITestOutputHelper output)
         Assert.InRange(later, imported * 9 / 10, imported);
         Assert.InRange(proved, 1, imported - 1);
     }
+
+    private static NonsenseStatement CutOff(NonsenseStatement statement) =>
+        statement with { File = string.Join('\n', statement.File.Split('\n')[..^3]) };
 
     // Null if no answer is true, or if the summary is wrong.
     private static async Task<(ImportMap Map, bool NeedsYes)?> AnswerAsync(NonsenseBank bank, NonsenseStatement statement, int seed)
