@@ -31,14 +31,14 @@ internal sealed record Finding(string Fact, string Remedy, string Question, para
     public static Finding OfUnread(string fact, string name) => new(
         fact, $"book that separately, and add \"{name}\" to the mapping's 'skip'", "Should that be skipped?", (AnswerOption.Skip, name));
 
-    /// <summary>A first line whose amount is its balance, from a bank that carries balances over in other words.</summary>
+    /// <summary>A first line whose amount is its balance.</summary>
     public static Finding OfCarriedBalance(MappedRow first)
     {
         var place = $"line {first.Line.Number.Grouped()}";
         var text = first.Texts.FirstOrDefault() ?? place;
         return new(
             $"{place} only brings the balance to its amount, so it may carry the balance over",
-            "leave it out with 'ignore', or if it is a payment, remove \"carriesBalance\" from the mapping's 'transaction'",
+            "leave it out with 'ignore', or if it is a payment, remove \"checkFirstLine\" from the mapping's 'transaction'",
             "Should it be booked?",
             (AnswerOption.Booked, text), (AnswerOption.NotBooked, text));
     }

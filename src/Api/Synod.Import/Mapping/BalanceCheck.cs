@@ -7,20 +7,22 @@ namespace Synod.Import;
 /// misread lines.
 /// </summary>
 /// <param name="isDebt">True if the mapping reads the balances as a debt. Rows then have them with the opposite sign.</param>
-internal sealed class BalanceCheck(bool isDebt)
+/// <param name="checksEnd">True if the lines must reach a figure above the table, whatever its name.</param>
+internal sealed class BalanceCheck(bool isDebt, bool checksEnd)
 {
     private readonly Dictionary<AccountId, (BigInteger Balance, long Line, BigInteger Since, long Unproved)> _last = [];
 
     // For each account, the row after its last line that states a balance and has no amount.
     private readonly Dictionary<AccountId, MappedRow> _trailing = [];
 
-    // The figures above the table, without an opening balance.
+    // The figures above the table.
     private readonly List<(long Line, BigInteger Figure)> _titles = [];
     private readonly Gaps _gaps = new();
     private BigInteger _missing;
     private long _opposite;
     private long _lines;
     private MappedRow? _first;
+    private bool _isFirstPayment;
     private MappedRow? _opening;
     private (MappedRow Row, BigInteger? Sum, long Lines)? _closing;
 
@@ -49,11 +51,8 @@ internal sealed class BalanceCheck(bool isDebt)
     /// <summary>Takes a row above the header, with the figures that it has.</summary>
     public void TakeTitle(MappedRow title, IEnumerable<BigInteger> figures)
     {
-        Take(title);
-        if (title.Stated?.Kind != Summary.Opening)
-        {
-            _titles.AddRange(figures.Select(figure => (title.Line.Number, figure)));
-        }
+        TakeSummary(title);
+        _titles.AddRange(figures.Select(figure => (title.Line.Number, figure)));
     }
 
     /// <summary>Checks a line against the one before it of the same account.</summary>
@@ -62,6 +61,7 @@ internal sealed class BalanceCheck(bool isDebt)
         if (row.Transaction is not null)
         {
             _sum = (_first ??= row).Account == row.Account ? _sum + row.Change : null;
+            _isFirstPayment |= row.Balance != row.Change && row.Texts.Length > 0 && row.Texts.SequenceEqual(_first.Texts);
             _lines++;
             _trailing.Remove(row.Account);
             Compare(row);
@@ -73,11 +73,9 @@ internal sealed class BalanceCheck(bool isDebt)
                 _trailing[row.Account] = row;
             }
 
-            _opening ??= row.Stated?.Kind == Summary.Opening ? row : null;
-            if (row.Stated?.Kind == Summary.Closing)
-            {
-                _closing = (row, _sum, _lines);
-            }
+            // A row that is left out before the first line has carried the balance over, if any has.
+            _isFirstPayment |= _first is null && row.Line.Fields.Any(TitleRow.IsFigure);
+            TakeSummary(row);
         }
         else
         {
@@ -87,8 +85,15 @@ internal sealed class BalanceCheck(bool isDebt)
         }
     }
 
-    /// <summary>Checks the last balances, and if there is no gap, that the lines reach the file's closing balance.</summary>
+    /// <summary>Completes the checks, once all rows are taken.</summary>
     public void End()
+    {
+        CompareLastBalances();
+        Coverage.MayBeCarried = _first is not null && !_isFirstPayment && Coverage.MayCarryBalance(_first) ? _first : null;
+    }
+
+    // Checks the rows after the last lines, and if there is no gap, that the lines reach the file's closing balance.
+    private void CompareLastBalances()
     {
         foreach (var row in _trailing.Values)
         {
@@ -105,7 +110,7 @@ internal sealed class BalanceCheck(bool isDebt)
 
         if (_opening is null || _closing is not var (closing, sumBefore, before))
         {
-            CompareEnd(_first);
+            CompareEnd(_first, sum);
             return;
         }
 
@@ -137,32 +142,68 @@ internal sealed class BalanceCheck(bool isDebt)
         _gaps.AddSum(where, sum, change, _first.Asset);
     }
 
-    // A running balance fits a download that was cut off, too. Only a figure outside the table shows where the lines must end.
-    private void CompareEnd(MappedRow first)
+    // A figure outside the table may lack its sign.
+    private static bool IsAmong(BigInteger figure, BigInteger[] balances) => balances.Contains(figure) || balances.Contains(-figure);
+
+    private static string Place(BigInteger figure, long line, Asset asset) => $"{Gaps.Text(figure, asset)} in line {line.Grouped()}";
+
+    private void TakeSummary(MappedRow row)
     {
-        if (!_last.TryGetValue(first.Account, out var last))
+        _opening ??= row.Stated?.Kind == Summary.Opening ? row : null;
+        if (row.Stated?.Kind == Summary.Closing)
         {
-            return;
+            _closing = (row, _sum, _lines);
+        }
+    }
+
+    // A running balance fits a download that was cut off, too. Only a figure outside the table shows where the lines must end.
+    private void CompareEnd(MappedRow first, BigInteger sum)
+    {
+        if (_last.TryGetValue(first.Account, out var last))
+        {
+            var end = last.Balance + last.Since;
+            BigInteger[] ends = [end, last.Balance];
+            BigInteger[] starts = [end - sum];
+            var isNewestFirst = last.Line < first.Line.Number;
+            CompareTitles(bottom: isNewestFirst ? starts : ends, top: isNewestFirst ? ends : starts, first.Asset);
+            CompareClosing(end, [.. starts, .. ends], first);
+        }
+        else if (_titles is [_, .., var title] && !sum.IsZero)
+        {
+            var figures = _titles.Select(one => one.Figure).ToHashSet();
+            Coverage.ReachesTitle = figures.Any(figure => figures.Contains(figure + sum));
+            Coverage.UnreachedFigure = Coverage.ReachesTitle ? null : Place(title.Figure, title.Line, first.Asset);
         }
 
-        // Such a figure may lack its sign.
-        var end = last.Balance + last.Since;
-        bool IsEnd(BigInteger figure) => BigInteger.Abs(figure) == BigInteger.Abs(end) || figure == last.Balance;
-        string Place(BigInteger figure, long line) => $"{Gaps.Text(figure, first.Asset)} in line {line.Grouped()}";
-        if (_titles is [.., var title] && !_titles.Exists(one => IsEnd(one.Figure)))
+        if (checksEnd && Misfits == 0 && Coverage.UnreachedFigure is { } unreached)
         {
-            Coverage.UnreachedFigure = Place(title.Figure, title.Line);
+            Coverage.Contradict(first.Account);
+            _gaps.Add($"the lines do not end at the {unreached}, as the mapping's 'checkEnd' requires");
         }
+    }
 
-        // A row between two lines closes only a page or a day, and some banks call the opening balance "carried forward".
+    // A cut takes rows from the bottom of a table, so the balance at its top shows nothing.
+    private void CompareTitles(BigInteger[] bottom, BigInteger[] top, Asset asset)
+    {
+        Coverage.ReachesTitle = _titles.Exists(title => IsAmong(title.Figure, bottom));
+        if (!Coverage.ReachesTitle && _titles.FindAll(title => !IsAmong(title.Figure, top)) is [.., var (line, figure)])
+        {
+            Coverage.UnreachedFigure = Place(figure, line, asset);
+        }
+    }
+
+    // A row between two lines closes only a page or a day, and some banks call the opening balance "carried forward".
+    private void CompareClosing(BigInteger end, BigInteger[] fitting, MappedRow first)
+    {
         if (_closing is not ({ Stated.Balance: var stated } closing, _, var before) || (before > 0 && before < _lines)
-            || IsEnd(stated) || stated == first.Balance - first.Change)
+            || IsAmong(stated, fitting))
         {
             return;
         }
 
         // A row with a date may have the balance of the later day of the download.
-        Coverage.UnreachedFigure = Place(isDebt ? -stated : stated, closing.Line.Number);
+        Coverage.ReachesTitle = false;
+        Coverage.UnreachedFigure = Place(isDebt ? -stated : stated, closing.Line.Number, first.Asset);
         if (!closing.Line.Fields.Any(cell => !TitleRow.IsFigure(cell) && cell.Any(char.IsAsciiDigit)))
         {
             Coverage.Contradict(first.Account);

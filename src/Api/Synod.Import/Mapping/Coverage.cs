@@ -11,6 +11,12 @@ internal sealed class Coverage
     /// <summary>A figure that may be the closing balance, with its place, if the lines end at another balance; else null.</summary>
     public string? UnreachedFigure { get; set; }
 
+    /// <summary>True if a figure above the table shows that no line is missing at the file's end.</summary>
+    public bool ReachesTitle { get; set; }
+
+    /// <summary>The first line, if it only brings the balance to its amount and nothing shows that it is a payment; else null.</summary>
+    public MappedRow? MayBeCarried { get; set; }
+
     public void Confirm(AccountId account, long lines) => _confirmed[account] = _confirmed.GetValueOrDefault(account) + lines;
 
     /// <summary>Confirms an account's first lines, whose sum leads from an opening to a closing balance.</summary>

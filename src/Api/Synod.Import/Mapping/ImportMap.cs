@@ -46,8 +46,11 @@ internal sealed record ImportMap(
     /// <summary>True if a table's balances are a debt, which rises when money goes out.</summary>
     public bool BalanceIsDebt { get; init; }
 
-    /// <summary>True if the bank begins each file with a row that carries the balance over.</summary>
-    public bool CarriesBalance { get; init; }
+    /// <summary>True if a first line that may only carry the balance over stops the import.</summary>
+    public bool ChecksFirstLine { get; init; }
+
+    /// <summary>True if lines that do not reach a figure above the table are a gap.</summary>
+    public bool ChecksEnd { get; init; }
 
     /// <summary>The columns of amounts whose currency is not in <see cref="Currency"/>, each with the column that has it.</summary>
     public IReadOnlyDictionary<string, string> AmountCurrencies { get; init; } = new Dictionary<string, string>();

@@ -130,7 +130,7 @@ internal sealed class MappedFile : IAsyncDisposable
     /// <param name="patience">Ends the reading when the misfits outnumber the fits by this many.</param>
     public async Task<BalanceCheck> CheckAsync(IEnumerable<TableRow> titles, long patience = long.MaxValue)
     {
-        var check = new BalanceCheck(_map.BalanceIsDebt);
+        var check = new BalanceCheck(_map.BalanceIsDebt, _map.ChecksEnd);
         foreach (var title in titles.Select(_mapper.ReadTitle))
         {
             check.TakeTitle(title, _mapper.FiguresIn(title));

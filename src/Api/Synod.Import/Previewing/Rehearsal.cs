@@ -17,6 +17,8 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
     /// <summary>The request to confirm a new mapping; null if it is confirmed already, or if this run proves it.</summary>
     public OpenQuestion? Confirmation { get; private init; }
 
+    private Coverage Coverage { get; init; } = new();
+
     /// <summary>Reads a file by a mapping, and sends nothing.</summary>
     /// <exception cref="ChoiceException">A control total cannot be read, or differs.</exception>
     /// <exception cref="FormatException">The file does not fit the mapping.</exception>
@@ -49,6 +51,7 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
         return new Rehearsal(tally, target, lines.Warning)
         {
             Totals = totals,
+            Coverage = lines.Coverage,
             Confirmation = totals.ProvesMapping ? null : summary?.Ask(tally, totals),
         };
     }
@@ -66,13 +69,29 @@ internal sealed record Rehearsal(ImportTally Tally, DryRun Target, string? Warni
     public static async Task<(Suggestion Suggestion, Rehearsal? Rehearsal)> TryAsync(
         Suggestion suggestion, Func<ImportMap, Task<Rehearsal>> run)
     {
+        if (suggestion.Questions.Count > 0)
+        {
+            return (suggestion, null);
+        }
+
         try
         {
-            return (suggestion, suggestion.Questions.Count > 0 ? null : await run(MapVersion2.Read(suggestion.Document)));
+            var rehearsal = await run(MapVersion2.Read(suggestion.Document));
+            return (suggestion with { Document = rehearsal.WithPassedChecks(suggestion.Document) }, rehearsal);
         }
         catch (UnaccountedException exception)
         {
             return (suggestion.Asking(exception.Findings), null);
         }
     }
+
+    // Later files must pass the checks that this one has passed.
+    private MapDocument2 WithPassedChecks(MapDocument2 document) => document with
+    {
+        Transaction = document.Transaction with
+        {
+            CheckFirstLine = document.Transaction.Balance is not null && Coverage.MayBeCarried is null,
+            CheckEnd = Coverage.ReachesTitle,
+        },
+    };
 }

@@ -65,19 +65,15 @@ internal sealed class CarriedBalance(StatementColumns columns, MapDocument2 docu
         && rows.Where(other => other.Transaction is not null && other.Balance != other.Change)
             .Any(other => BalanceRows.PatternOf(column, other) == pattern);
 
-    private static Doubt Ask(string subject, string answer, Dictionary<string, string> patterns)
+    private static Doubt Ask(string subject, string answer, Dictionary<string, string> patterns) => new(
+        Asking.Always,
+        $"Should {subject} be booked, or does it only carry over the account's balance?",
+        [
+            new(AnswerOption.Booked, answer, same => same), new(AnswerOption.NotBooked, answer, Ignore(Patterns(patterns))),
+            new(AnswerOption.In, answer, same => same), new(AnswerOption.Out, answer, same => same),
+        ],
+        Ignore(Word(MapVersion2.Open)))
     {
-        MapChange leaveOut = map => Transaction(t => t with { CarriesBalance = true })(Ignore(Patterns(patterns))(map));
-        return new Doubt(
-            Asking.Always,
-            $"Should {subject} be booked, or does it only carry over the account's balance?",
-            [
-                new(AnswerOption.Booked, answer, same => same), new(AnswerOption.NotBooked, answer, leaveOut),
-                new(AnswerOption.In, answer, same => same), new(AnswerOption.Out, answer, same => same),
-            ],
-            Ignore(Word(MapVersion2.Open)))
-        {
-            Tried = 2,
-        };
-    }
+        Tried = 2,
+    };
 }

@@ -59,10 +59,8 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
             ? [faults]
             : [faults, new UnusedColumns(map, transfers, header), kinds, new UnreadDirections(map, transfers, header)];
         var lines = new Dictionary<AccountId, long>();
-        MappedRow? first = null;
         while (await file.ReadAsync() is { } row)
         {
-            first ??= row;
             Array.ForEach(audits, audit => audit.Take(row));
             if (row.Transaction is not null)
             {
@@ -73,7 +71,7 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
         var isProved = lines.Count > 0 && lines.All(account => coverage.DoubtOf(account.Key, account.Value) is null);
         var findings = isProved ? kinds?.Unchecked ?? [] : audits.SelectMany(audit => audit.Findings);
 
-        if (map.CarriesBalance && first is not null && coverage.MayCarryBalance(first))
+        if (map.ChecksFirstLine && coverage.MayBeCarried is { } first)
         {
             findings = findings.Prepend(Finding.OfCarriedBalance(first));
         }

@@ -30,7 +30,8 @@ internal sealed record FileProof(string[] Gaps, Coverage Coverage, bool IsOpposi
         }
 
         var first = await table.Reading.Read().Take(table.RowsAbove + FirstRows).ToArrayAsync(file.Cancel);
-        var hasSummary = first.Any(row => SummaryWords.Of(TitleRow.Split(row).Fields) != Summary.None);
+        var hasSummary = first.Any(row => SummaryWords.Of(row.Fields) != Summary.None)
+            || first.Take(table.RowsAbove).Any(title => TitleRow.Split(title).Fields.Any(TitleRow.IsFigure));
         if (map.Journal is not null || (map.Balance is null && !hasSummary))
         {
             return new([], new Coverage());
