@@ -15,7 +15,7 @@ public sealed class NonsenseStatementTests(ITestOutputHelper output)
     public async Task An_answerer_who_knows_the_books_gets_the_true_lines_or_no_import()
     {
         var seeds = Effort.Of(60, 2_000);
-        var (imported, proved, later) = (0, 0, 0);
+        var (imported, proved) = (0, 0);
         for (var seed = 1; seed <= seeds; seed++)
         {
             var bank = new NonsenseBank(new Random(seed));
@@ -28,7 +28,8 @@ public sealed class NonsenseStatementTests(ITestOutputHelper output)
             imported++;
             proved += needsYes ? 0 : 1;
             Assert.True(await ImportsAsync(map, first, seed), $"seed {seed}\n{first.File}");
-            later += await ImportsAsync(map, bank.Write(month: 4, hasNews: false), seed) ? 1 : 0;
+            var next = bank.Write(month: 4, hasNews: false);
+            Assert.True(await ImportsAsync(map, next, seed), $"seed {seed}\n{next.File}");
             await ImportsAsync(map, bank.Write(month: 4, hasNews: true), seed);
             if (bank.HasBalance)
             {
@@ -43,9 +44,8 @@ public sealed class NonsenseStatementTests(ITestOutputHelper output)
         }
 
         // Refusing everything would be right too, and of no use.
-        output.WriteLine($"{imported} of {seeds} imported, {proved} without a yes, {later} of their next files without a question");
+        output.WriteLine($"{imported} of {seeds} imported, {proved} without a yes");
         Assert.InRange(imported, seeds * 3 / 4, seeds);
-        Assert.InRange(later, imported * 9 / 10, imported);
         Assert.InRange(proved, 1, imported - 1);
     }
 
