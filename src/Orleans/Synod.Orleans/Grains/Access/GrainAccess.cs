@@ -99,17 +99,24 @@ internal sealed class GrainAccess(
     // Counts a call's commands against the caller's rate limit. Without API keys, all client apps share one limit.
     private static void Charge(IIncomingGrainCallContext context, AccessControl? access, AccessKey? key)
     {
-        if (access is null || context.InterfaceMethod.DeclaringType != typeof(ILedgerGrain)
-            || context.Request.GetArgumentCount() == 0 || context.Request.GetArgument(0) is not IReadOnlyList<Command> items)
+        if (access is null || context.InterfaceMethod.DeclaringType != typeof(ILedgerGrain) || context.Request.GetArgumentCount() == 0)
         {
             return;
         }
 
-        if (access.Rates.Charge(key?.Name ?? "", key?.Rate, items.Count) is var (why, _))
+        var items = ItemsOf(context.Request.GetArgument(0));
+        if (items > 0 && access.Rates.Charge(key?.Name ?? "", key?.Rate, items) is var (why, _))
         {
             throw new UnavailableException(UnavailableReason.Overloaded, why);
         }
     }
+
+    private static int ItemsOf(object? argument) => argument switch
+    {
+        IReadOnlyList<Command> commands => commands.Count,
+        SettlePending or CorrectTransaction => 1,
+        _ => 0,
+    };
 
     private Task Admit(IIncomingGrainCallContext context, GrainCallers callers, object? sent, CallRule rule) => rule == CallRule.Application
         ? InvokeForAsync(AdmitToApplication(context, callers, sent), context)
