@@ -63,6 +63,22 @@ public sealed class DefaultBackupTests : IDisposable
         await RunAsync("", $"{Replace} --key {Path.Combine(_scratch.Data, "signing.key")}");
     }
 
+    [FactIf(Has.Azurite)]
+    [Trait("Tier", "Thorough")]
+    public async Task A_backup_of_a_database_needs_the_key_or_the_word_that_it_is_kept_elsewhere()
+    {
+        await using var tables = await TableServer.StartAsync();
+        await using var server = await RunningServer.StartOnTablesAsync(tables.ConnectionString, _scratch["key"], acceptors: 1);
+        await server.OpenBankAsync();
+        var backUp = $"backup --store {tables.ConnectionString} -o {Folder}";
+
+        var run = await RefuseAsync(backUp, ExitCode.Unavailable, "but not the signing key");
+
+        Assert.Matches("--key .*--with-key FILE.*--key-kept-elsewhere", run.Error);
+        await RunAsync("", backUp + " --key-kept-elsewhere");
+        await RunAsync("", backUp);
+    }
+
     [Fact]
     public async Task A_key_under_another_name_in_the_directory_is_found_and_the_advice_names_it()
     {
