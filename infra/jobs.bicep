@@ -116,7 +116,8 @@ resource backup 'Microsoft.App/jobs@2025-01-01' = if (!onlyHealth) {
         {
           name: 'backup'
           image: image
-          args: ['backup', ...storeArgs, ...grainArgs, '--service-id', serviceId, ...placeArgs]
+          // The signing key is in the vault, which the job cannot read.
+          args: ['backup', ...storeArgs, ...grainArgs, '--service-id', serviceId, ...placeArgs, '--key-kept-elsewhere']
           env: [{ name: 'AZURE_CLIENT_ID', value: backupIdentity.properties.clientId }]
           resources: { cpu: siloCpus, memory: '${2 * siloCpus}Gi' }
         }

@@ -84,10 +84,8 @@ spec:
                 {{- end }}
                 - -o
                 {{- include "synod.placeArgs" (list .Values.backup .Values.backup.folder) | nindent 16 }}
-                {{- if not $postgres }}
-                {{- /* A restore leaves a copy of the secret's key on the volume. */}}
+                {{- /* The signing key is in a secret, and in the operator's copy. */}}
                 - --key-kept-elsewhere
-                {{- end }}
               {{- include "synod.container" . | nindent 14 }}
                 {{- if .Values.backup.claim }}
                 - { name: backup, mountPath: /backup }

@@ -83,13 +83,18 @@ internal sealed class SavedSigningKey(IObjectStore place, (string File, string P
                 + $"Name a copy of that key with --key, and {HowToKeep}";
         }
 
-        // The silos of a database keep their key on other machines.
-        if (Store?.SigningKeyPath is not { } usual)
+        if (Store is null)
         {
             return null;
         }
 
-        // No path tells which disks fail together, so a key outside the directory needs a copy too.
+        // No path tells which disks fail together, so a key outside the store needs a copy too.
+        if (Store.SigningKeyPath is not { } usual)
+        {
+            return $"The key {signer} could be lost with the service's hosts. "
+                + $"Run the backup again with --key and the file that the service's --key names, and {HowToKeep}";
+        }
+
         var file = Store.FindSigningKey(signer);
         var again = file == usual ? "again" : $"again with --key {file ?? "and the file that the server's --key names"}";
         return $"The key {signer} could be lost with the data directory. Run the backup {again}, and {HowToKeep}";

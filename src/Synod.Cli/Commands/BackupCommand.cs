@@ -32,7 +32,7 @@ internal sealed class BackupCommand
     private readonly Option<bool> _keyKeptElsewhere = new("--key-kept-elsewhere")
     {
         Description = "Declare that you keep copies of those keys in another place. This holds until the signing key changes. "
-            + "With --data, the command exits with 4 if the backup has neither the key nor this declaration.",
+            + "The command exits with 4 if the backup has neither the key nor this declaration.",
     };
 
     private readonly Option<string> _key = Parsed.Option(

@@ -220,8 +220,8 @@ public sealed class BackupOfSurvivorsTests : IDisposable
 
         var two = await CliRun.Of(
             ["backup", "--store", azurite.ConnectionString, "--store", closed.Tables, "--store", closed.Tables, "-o", Folder]);
-        var one = await CliRun.Of(
-            ["backup", "--store", azurite.ConnectionString, "--store", closed.Tables, "--store", azurite.ConnectionString, "-o", Folder]);
+        string[] stores = ["--store", azurite.ConnectionString, "--store", closed.Tables, "--store", azurite.ConnectionString];
+        var one = await CliRun.Of(["backup", .. stores, "-o", Folder, "--key-kept-elsewhere"]);
 
         Assert.Equal(ExitCode.VerificationFailed, two.Code);
         Assert.Contains("2 of 3 acceptors are lost.", two.Error, StringComparison.Ordinal);

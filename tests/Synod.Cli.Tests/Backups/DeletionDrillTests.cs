@@ -150,7 +150,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             tenant = await CreateKeyAsync(server.Url, "zacharias --may bank/write --rate 100", ops);
             await RunAsync(server.Url, "transfer --debit a0 --credit a1 --amount 1 --minor-units --id paid", tenant);
             await RunAsync(server.Url, "account open eve --asset USD/2 --metadata name=Menabrea --ledger shop", ops);
-            await RunAsync("", $"backup {store} -o {backup}");
+            await RunAsync("", $"backup {store} -o {backup} --key-kept-elsewhere");
             string[] names = ["Lovelace", "zacharias", "Menabrea"];
             var rows = await tables.DumpAsync();
             Assert.All(names, name => Assert.True(Holds(backup, name) && rows.Contains(name, StringComparison.Ordinal), name));
@@ -160,7 +160,7 @@ public sealed class DeletionDrillTests(ITestOutputHelper output) : IDisposable
             await RunAsync(server.Url, "key revoke zacharias", ops);
             await RunAsync(server.Url, "erase author zacharias", ops);
             await RunAsync(server.Url, "erase account eve --ledger shop", ops);
-            await RunAsync("", $"backup {store} -o {backup}");
+            await RunAsync("", $"backup {store} -o {backup} --key-kept-elsewhere");
 
             rows = await tables.DumpAsync();
             Assert.All(names, name => Assert.False(Holds(backup, name) || rows.Contains(name, StringComparison.Ordinal), name));

@@ -20,7 +20,7 @@ public sealed class FormerIndexTests : IDisposable
         var key = _scratch["signing.key"];
         var options = Options(_scratch.Data) with { Stores = [original.ConnectionString], Key = key, IndexBlobs = index.ConnectionString };
         await (await RunningServer.StartAsync(options)).DisposeAsync();
-        await OkAsync("backup", "--store", original.ConnectionString, "-o", _scratch["backup"]);
+        await OkAsync("backup", "--store", original.ConnectionString, "-o", _scratch["backup"], "--key-kept-elsewhere");
         var store = await Storage.Tables.SharedTables.ReadAsync(original.Backend, [original.ConnectionString], null, default);
         var (former, other) = (store.StoreId + "/", new string('0', 32) + "/");
         await index.Blobs.WriteAsync(former + "key/bank/0/manifest", new byte[1], default);

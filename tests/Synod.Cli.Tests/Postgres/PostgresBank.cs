@@ -103,7 +103,7 @@ internal sealed class PostgresBank(params string[] stores) : IAsyncDisposable
     public async Task RecoverAsync(string newStore)
     {
         await StopAsync();
-        await RunAsync($"backup -o {_scratch["backup"]}", "only with --after-loss");
+        await RunAsync($"backup -o {_scratch["backup"]} --key-kept-elsewhere", "only with --after-loss");
         Stores = [newStore];
         await RunAsync($"restore {_scratch["backup"]} --replace --key {Options.Key}", "may lack commits", ExitCode.Refused);
         await RunAsync($"restore {_scratch["backup"]} --replace --after-loss --key {Options.Key}", "new timeline");

@@ -66,7 +66,7 @@ public class PostgresLossTests
 
         await TakeOverAsync(server, copy, "snapshot");
         await bank.AssertNoStartAsync("commits.json");
-        await bank.RunAsync($"backup -o {backup.Data}", "only with --after-loss");
+        await bank.RunAsync($"backup -o {backup.Data} --key-kept-elsewhere", "only with --after-loss");
         await copy.SqlAsync("drop schema synod cascade");
         await bank.AssertNoStartAsync("remembers the store");
 

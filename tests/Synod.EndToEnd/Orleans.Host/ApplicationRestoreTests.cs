@@ -108,7 +108,8 @@ public sealed class ApplicationRestoreTests : IDisposable
         Assert.Contains("belongs to", (await RunAsync(ExitCode.Refused, [.. restore, "--grain-storage", original.Connection])).Error);
         await RunAsync(ExitCode.Ok, restore);
         await AssertStartIsRefusedAsync(OptionsOf(copy, original, CopyKey), "belongs to the store with the origin");
-        Assert.Contains("belongs to", (await RunAsync(ExitCode.Unavailable, ["backup", "-o", _scratch["own"], .. shared])).Error);
+        string[] ofCopy = ["backup", "-o", _scratch["own"], "--key-kept-elsewhere", .. shared];
+        Assert.Contains("belongs to", (await RunAsync(ExitCode.Unavailable, ofCopy)).Error);
 
         await RunAsync(ExitCode.Ok, ["grain-storage", "adopt", .. shared]);
         await UseShopAsync(OptionsOf(copy, original, CopyKey), _ => Task.CompletedTask);
@@ -132,7 +133,7 @@ public sealed class ApplicationRestoreTests : IDisposable
             await Eventually.TrueAsync(() => silo.Process.Output.Contains("a reminder is due", StringComparison.Ordinal));
             using var app = await silo.ConnectAsync(FirstKey);
             Assert.Equal(7_00, (await Wallet(app, "bob").ReadAsync()).Balance);
-            await RunAsync(ExitCode.Ok, "backup", "--store", copy.Connection, "-o", _scratch["own"]);
+            await RunAsync(ExitCode.Ok, "backup", "--store", copy.Connection, "-o", _scratch["own"], "--key-kept-elsewhere");
         }
 
         Assert.Contains("fire no reminders", (await RestoreAsync(_scratch["own"], second, "--replace", "--after-loss")).Error);
@@ -324,7 +325,7 @@ public sealed class ApplicationRestoreTests : IDisposable
         "--first-key", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(FirstKey))),
     ];
 
-    private string[] BackupOf(GrainBackend store) => ["backup", "--store", store.Connection, "-o", Backup];
+    private string[] BackupOf(GrainBackend store) => ["backup", "--store", store.Connection, "-o", Backup, "--key-kept-elsewhere"];
 
     // Returns a key and Ada's inbox, as the backup has them. The servers are gone afterwards.
     private async Task<(string Key, string[] Inbox)> PayAndBackUpAndPayAgainAsync(string kind)

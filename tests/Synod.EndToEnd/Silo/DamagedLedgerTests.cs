@@ -26,7 +26,8 @@ public sealed class DamagedLedgerTests : IDisposable
         await using var silo = await SiloProcess.StartAsync(tables.ConnectionString, _scratch["signing.key"], "--sleep-after", "1s");
         using var http = new HttpClient { BaseAddress = new Uri(silo.Url), Timeout = Timeout.InfiniteTimeSpan };
         await FillAsync(http);
-        Assert.Equal(ExitCode.Ok, (await CliRun.Of(["backup", "--store", tables.ConnectionString, "-o", _scratch["backup"]])).Code);
+        string[] backUp = ["backup", "--store", tables.ConnectionString, "-o", _scratch["backup"], "--key-kept-elsewhere"];
+        Assert.Equal(ExitCode.Ok, (await CliRun.Of(backUp)).Code);
         await GarbleAsync(tables, slot: 3);
 
         var repair = RepairAsync(http, silo.Url, tables);

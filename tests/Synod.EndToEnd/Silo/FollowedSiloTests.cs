@@ -32,7 +32,7 @@ public sealed class FollowedSiloTests
 
         // The way out that the message names.
         await using var other = await TableServer.StartAsync();
-        await RunAsync($"backup --store {tables.ConnectionString} -o {scratch["backup"]}");
+        await RunAsync($"backup --store {tables.ConnectionString} -o {scratch["backup"]} --key-kept-elsewhere");
         await RunAsync($"restore {scratch["backup"]} --replace --after-loss --force --store {other.ConnectionString} --key {key}");
         await using var restored = await SiloProcess.StartAsync(other.ConnectionString, key);
         await RunAsync($"account open bob --asset EUR/2 --ledger followed --server {restored.Url}");

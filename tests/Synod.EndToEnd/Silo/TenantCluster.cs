@@ -96,7 +96,7 @@ internal sealed class TenantCluster : IAsyncDisposable
         await UntilAsleepAsync(_first);
     }
 
-    public Task BackUpAsync() => RunAsync($"backup --store {_silos.Stores[0]} -o {_scratch["backup"]}");
+    public Task BackUpAsync() => RunAsync($"backup --store {_silos.Stores[0]} -o {_scratch["backup"]} --key-kept-elsewhere");
 
     /// <summary>Runs the replica until it has all that the source has, and a payment from after that.</summary>
     public async Task RunReplicaAsync(WallClock? clock = null)

@@ -135,7 +135,7 @@ internal sealed class Deployment(DateTimeOffset start) : Setting
         await RunAsync(await proxy.StartAsync(Tables.Direct));
         return [.. proxy.Reads.Select(read => Uri.UnescapeDataString(read))];
 
-        Task RunAsync(string store) => TypeOnClockAsync("backup", "--store", store, "-o", BackupFolder);
+        Task RunAsync(string store) => TypeOnClockAsync("backup", "--store", store, "-o", BackupFolder, "--key-kept-elsewhere");
     }
 
     public Task AuditAsync() => TypeAsync("audit", "--store", Tables.Direct);
