@@ -36,6 +36,9 @@ internal sealed record SiloOptions(IReadOnlyList<string> Stores, string Key, str
     /// <summary>The port for client apps of Orleans.</summary>
     public int GatewayPort { get; init; } = 30000;
 
+    /// <summary>True if neither the command line nor the environment names the <see cref="GatewayPort"/>.</summary>
+    public bool HasDefaultGatewayPort { get; init; }
+
     /// <summary>The address at which other silos and client apps reach this one; null for that of the first network interface.</summary>
     public IPAddress? Advertise { get; init; }
 

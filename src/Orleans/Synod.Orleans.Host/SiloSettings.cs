@@ -63,7 +63,10 @@ internal sealed class SiloSettings(OptionMaker make)
 
     private readonly Option<int?> _siloPort = make.Number("--silo-port", "The port for traffic between silos.", 11111);
 
-    private readonly Option<int?> _gatewayPort = make.Number("--gateway-port", "The port for Orleans clients.", 30000);
+    private readonly Option<int?> _gatewayPort = make.Number(
+        "--gateway-port",
+        "The port for Orleans clients. "
+        + "Default: 30000, which serves other machines only with --certificate, --open or --urls beyond loopback.");
 
     private readonly Option<string?> _advertise = make.Text(
         "--advertise", "ADDRESS",
@@ -157,7 +160,8 @@ internal sealed class SiloSettings(OptionMaker make)
     public SiloOptions ReadBeyondServer(ParseResult parsed, SiloOptions others) => ReadNode(parsed, others) with
     {
         SiloPort = PortOf(parsed, _siloPort),
-        GatewayPort = PortOf(parsed, _gatewayPort),
+        GatewayPort = parsed.GetValue(_gatewayPort) is null ? others.GatewayPort : PortOf(parsed, _gatewayPort),
+        HasDefaultGatewayPort = parsed.GetValue(_gatewayPort) is null,
         FailoverAfter = parsed.GetValue(_failoverAfter) is { } seconds ? LimitOf(seconds) : FailoverLimit.Default,
     };
 

@@ -20,6 +20,11 @@ internal static class SynodCluster
             silo.UseTlsForClients(certificate);
         }
 
+        if (LocalGateway.AppliesTo(options))
+        {
+            silo.KeepGatewayLocal();
+        }
+
         if (!string.IsNullOrWhiteSpace(options.Name))
         {
             silo.Services.AddSingleton(new SiloLabel(options.Name));
