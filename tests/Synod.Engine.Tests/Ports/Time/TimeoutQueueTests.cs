@@ -91,6 +91,24 @@ public sealed class TimeoutQueueTests
     }
 
     [Fact]
+    public void A_long_timeout_outlasts_the_second_callbacks_of_several_short_ones()
+    {
+        var time = new StoppedTime();
+        var queue = new TimeoutQueue(time);
+        using var longest = Start(queue, 10 * Second, 0);
+
+        for (var id = 1; id <= 3; id++)
+        {
+            using var brief = Start(queue, Second, id);
+            time.Now += Second;
+            time.Fire();
+            time.Fire();
+        }
+
+        Assert.Equal([1, 2, 3], _expired);
+    }
+
+    [Fact]
     public async Task A_shard_makes_no_timer_for_a_block()
     {
         var timers = 0;
