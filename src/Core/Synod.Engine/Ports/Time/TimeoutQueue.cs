@@ -21,6 +21,7 @@ internal sealed class TimeoutQueue(TimeProvider time)
     // All guarded by _lock. The timeouts are sorted by their due time. The one that the timer is set for may have been cancelled since.
     private readonly LinkedList<Item> _pending = new();
     private Item? _setFor;
+    private Item? _lastReached;
     private ITimer? _timer;
 
     private TimeSpan Now => time.GetElapsedTime(_origin);
@@ -105,16 +106,16 @@ internal sealed class TimeoutQueue(TimeProvider time)
     }
 
     // A callback that is early by the clock may belong to an earlier setting of the timer, so the first one only sets the timer again.
-    // The second one expires the timeout, because an application's test may stop the clock while timers still fire in real time.
+    // A second one in a row expires the timeout, because an application's test may stop the clock while timers still fire in real time.
     private (Action<object> Expire, object State)? TakeDue(ref Item? reached)
     {
         lock (_lock)
         {
             var now = Now;
-            if (reached is { HadEarlyCallback: false } && reached.Due - now > TimerTolerance)
+            if (reached is not null && reached != _lastReached)
             {
-                reached.HadEarlyCallback = true;
-                reached = null;
+                _lastReached = reached;
+                reached = reached.Due - now > TimerTolerance ? null : reached;
             }
 
             var first = _pending.First?.Value;
@@ -135,8 +136,6 @@ internal sealed class TimeoutQueue(TimeProvider time)
         public object? State { get; set; }
 
         public LinkedListNode<Item>? Node { get; set; }
-
-        public bool HadEarlyCallback { get; set; }
 
         public void Dispose()
         {
