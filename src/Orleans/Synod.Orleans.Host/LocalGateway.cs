@@ -37,7 +37,7 @@ internal static partial class LocalGateway
 
     private static void Guard(IConnectionBuilder builder)
     {
-        var log = builder.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(LocalGateway));
+        var log = builder.ApplicationServices.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(LocalGateway).FullName!);
         builder.Use(next => connection => AdmitAsync(connection, next, log));
     }
 
