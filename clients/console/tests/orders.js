@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { has, longPromise, promise } from './harness.js';
-import { move, newShop } from './shop.js';
+import { move, newMarket, newShop } from './shop.js';
 import { plain } from './users.js';
 import { keys, locked, newLedger, open, read, search, stepsOf } from './world.js';
 
@@ -53,6 +53,21 @@ promise('Change refuses unchanged values, and a partial capture leads back to it
   await user.press('Review');
   has(await user.confirm('Capture 25.00 EUR'), 'as you confirmed them', 'Still reserved 35.00 EUR');
   assert.deepEqual([await page.locator('h1').innerText(), await user.button('Void').count()], ['preorder', 1]);
+});
+
+promise('Settle charges what its review shows beyond a capture, below and above the reservation', async ({ visit }) => {
+  const [{ at, send, submit, balances }, page] = [await newMarket('settled'), await visit(open)];
+  const user = plain(page);
+  for (const [id, amount, after, total] of [['cheap', '12.00', '17.00', 17_00], ['dear', '40.00', '62.00', 62_00]]) {
+    await submit(id, { pending: {} }, move('ada', 'seller', 30_00));
+    await send('POST', `/transactions/${id}/post`, { id: `${id}-part`, amounts: ['500'] });
+    await read(page, `${at}/transactions/${id}`);
+    has(await user.press('Settle'), '5.00 EUR is captured');
+    await user.fill('From ada to seller', amount);
+    has(await user.press('Review'), `${after} EUR`);
+    has(await user.confirm(`Charge ${amount} EUR`), 'as you confirmed them');
+    assert.deepEqual([await balances('seller'), (await send('GET', '/accounts/ada')).debitsPending], [[total], '0']);
+  }
 });
 
 promise('the filters of the list find a reference and an account in any letter case', async ({ visit }) => {
