@@ -36,7 +36,12 @@ async function begin(visit, ledger, { account = 'bank', server = open, shards, .
     balance: async id => (await send('GET', `/accounts/${id}`)).balance,
     async chooseFirst(text) {
       await user.choose('first.csv', text);
-      await user.unfold('categories');
+
+      // A refusal has unfolded the settings already, as when Reconcile finds no account `bank`.
+      if (await page.locator('details.settings[open]').count() === 0) {
+        await user.unfold('categories');
+      }
+
       await user.fill('Ledger account of this bank file', account);
       return user.press('Read again');
     },
@@ -219,11 +224,11 @@ promise('on a small phone, an account’s id is not broken, and the account for 
   });
   assert.ok(height < 30, `The id is ${height} pixels high.`);
 
-  await send('POST', '/transactions', { id: 'sale', effectiveAt: '2025-12-20', transfers: [move('assets:giro', 'capital', 21_00)] });
+  await send('POST', '/transactions', { id: 'till', effectiveAt: '2025-12-20', transfers: [move('assets:giro', 'capital', 21_00)] });
   await read(page, `${at}/reconcile`);
   await chooseFirst(SMALL);
   await user.tick('Line 4: Sale');
-  await user.tick(/^sale$/);
+  await user.tick(/^till$/);
   const [field, frame] = await Promise.all([page.getByLabel('Book differences to'), page.locator('.chosen')].map(one => one.boundingBox()));
   assert.ok(field.x + field.width <= frame.x + frame.width && frame.x + frame.width <= viewport.width);
 });
@@ -303,11 +308,15 @@ promise('the recent imports have their names and counts, also after many newer p
   const { user, send, chooseFirst } = await begin(visit, 'recent', { account: 'assets:giro' });
   await chooseFirst(SMALL);
   await user.press(IMPORT);
+  await user.choose('second.csv', `${EUROS}2026-01-14,Paper,-8.00\n2026-01-15,Ink,-6.00\n`);
+  await user.fill('Another account', 'savings');
+  await user.press('Continue');
+  await user.press(IMPORT);
   const transfers = [move('expenses', 'income', 1)];
   await send('POST', '/transactions', Array.from({ length: 210 }, (_, i) => ({ id: `t-${i}`, transfers })));
 
-  has(await user.follow('Import'), 'first.csv assets:giro 3 21 Dec 2025');
-  has(await user.choose('next.csv', SMALL), 'Which account is this file for? Each bank account needs its own. assets:giro');
+  has(await user.follow('Import'), 'second.csv savings 2 15 Jan 2026', 'first.csv assets:giro 3 21 Dec 2025');
+  has(await user.choose('next.csv', SMALL), 'Which account is this file for? Each bank account needs its own. savings assets:giro');
 });
 
 for (const shards of [1, 4]) {
@@ -319,7 +328,7 @@ for (const shards of [1, 4]) {
     await send('PUT', '/closed', { before: '2025-12-01' });
     await user.press('Undo this import');
     await user.fill('Date for transactions', '2025-11-25');
-    assert.match(await user.press('Review'), /closed/);
+    has(await user.press('Review'), 'the books are closed before');
     assert.equal(await user.button(/^Reverse/).count(), 0);
 
     await send('PATCH', '/accounts/capital', { overdraft: 'unlimited' });

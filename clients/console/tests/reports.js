@@ -85,7 +85,7 @@ promise('a company’s name gets a ledger’s name proposed, and an overdraft ma
 
   await read(page, '/ledgers/demo/accounts');
   await user.press('New account');
-  await user.fill('Id', 'loans');
+  await user.fill('Id,', 'loans');
   await user.fill('Overdraft', 'Unlimited');
   has(await user.press('Review'), 'Overdraft unlimited');
 });

@@ -160,7 +160,7 @@ promise('the ledger refuses a correction that another has overtaken after the la
 });
 
 promise('a busy account and an outage do not make a review out of date', async ({ visit }) => {
-  const [{ at, submit, balances }, page] = [await newMarket('busy'), await visit(open)];
+  const [{ at, submit, balances }, page] = [await newMarket('busy-seller'), await visit(open)];
   const user = plain(page);
   await submit('sale', {}, move('ada', 'seller', 50_00));
   await read(page, `${at}/transactions/sale`);
