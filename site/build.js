@@ -2,11 +2,12 @@
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { parseArgs } from 'node:util';
 import { copyAssemblies, filterFor, findPromisedTypes, missingTypes } from './dotnet.js';
 import { rewriteLinks } from './links.js';
-import { CONTENTS, listFiles, navigation } from './navigation.js';
+import { llmsText } from './llms.js';
+import { listFiles, MANUAL, navigations, tocOf } from './navigation.js';
 import { html, root, work } from './paths.js';
 import { findRepository } from './repository.js';
 import { writeSearchIndex } from './search-index.js';
@@ -45,8 +46,7 @@ function findSourceAddress(option) {
   return `${repository}/blob/${git('rev-parse', 'HEAD') ?? 'HEAD'}`;
 }
 
-function copyPages(sourceAddress) {
-  const files = listFiles(root);
+function copyPages(files, sourceAddress) {
   for (const file of files) {
     if (file.endsWith('.md')) {
       write(`pages/${file}`, rewriteLinks(read(file), file, files, sourceAddress));
@@ -55,16 +55,37 @@ function copyPages(sourceAddress) {
     }
   }
 
-  writeYaml('pages/docs/toc.yml', navigation(files, read));
-  writeYaml('pages/toc.yml', [{ name: 'Manual', href: 'docs/' }, { name: '.NET reference', href: 'dotnet/' }]);
-  write('pages/index.md', `---\nredirect_url: ${CONTENTS.replace(/md$/, 'html')}\n---\n`);
+  write('pages/index.md', `---\nredirect_url: ${MANUAL.replace(/md$/, 'html')}\n---\n`);
   cpSync(join(root, 'clients/console/icon.svg'), join(work, 'pages/icon.svg'));
+}
+
+function writeNavigations(parts) {
+  const topBar = [];
+  for (const { name, contents, items } of parts) {
+    const folder = posix.dirname(contents);
+    writeYaml(`pages/${folder}/toc.yml`, tocOf(items, folder));
+    topBar.push({ name, href: `${folder}/` });
+  }
+
+  writeYaml('pages/toc.yml', [...topBar, { name: '.NET reference', href: 'dotnet/' }]);
+}
+
+/** Adds llms.txt to the finished site, and each page's Markdown beside its HTML. */
+function writeForAgents(files, parts) {
+  for (const file of files.filter(path => path.endsWith('.md'))) {
+    cpSync(join(work, 'pages', file), join(html, file));
+  }
+
+  writeFileSync(join(html, 'llms.txt'), llmsText(parts, read));
 }
 
 function build(options) {
   const sourceAddress = findSourceAddress(options.repository);
+  const files = listFiles(root);
+  const parts = navigations(files, read);
   rmSync(work, { recursive: true, force: true });
-  copyPages(sourceAddress);
+  copyPages(files, sourceAddress);
+  writeNavigations(parts);
 
   if (!options['no-build']) {
     dotnet('build', 'site/libraries.slnf', '--verbosity', 'quiet', '--nologo');
@@ -84,6 +105,7 @@ function build(options) {
   }
 
   writeSearchIndex(html);
+  writeForAgents(files, parts);
   console.log(`The site is in ${html}. To read it, run: dotnet docfx serve artifacts/site/html`);
 }
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { launch } from '../../clients/console/tests/browser.js';
 import { findPromisedTypes } from '../dotnet.js';
+import { linksOf } from '../links.js';
 import { listFiles } from '../navigation.js';
 import { html, root } from '../paths.js';
 import { serve } from './server.js';
@@ -65,13 +66,39 @@ test('a query is text, and neither a pattern nor HTML', async () => {
   assert.equal(await page.locator('#search-results img').count(), 0);
 });
 
-test('the start page leads to the contents, and its navigation to a client', async () => {
+test('the start page leads to the manual, its top bar to the pages for looking up, and their navigation to a client', async () => {
   await page.goto(server.address);
+  await page.locator('#navbar').getByRole('link', { name: 'Look up' }).click();
+  await page.waitForURL(`${server.address}docs/reference/README.html`);
   await page.getByRole('button', { name: 'Show table of contents' }).click();
-  await page.locator('#toc').getByText('Guides').click();
+  await page.locator('#toc').getByText('Clients', { exact: true }).click();
   await page.locator('#toc a[href$="clients/python/README.html"]').click();
 
   await page.waitForURL(`${server.address}clients/python/README.html`);
+});
+
+for (const [path, part, folder] of [
+  ['docs/guides/billing.html', 'Manual', 'docs'],
+  ['docs/guides/credits.html', 'Look up', 'docs/reference'],
+  ['docs/reference/formats.html', 'Specification', 'docs/internals'],
+]) {
+  test(`${path} has the navigation of "${part}", which the top bar marks`, async () => {
+    await page.goto(server.address + path);
+    const navigation = await page.locator('meta[name="docfx:tocrel"]').getAttribute('content');
+
+    assert.equal(new URL(navigation, page.url()).href, `${server.address}${folder}/toc.html`);
+    assert.equal((await page.locator('#navbar .nav-link.active').textContent()).trim(), part);
+  });
+}
+
+test('the site serves llms.txt, and the Markdown of each page that it links to', async () => {
+  const contents = await (await fetch(`${server.address}llms.txt`)).text();
+  const pages = linksOf(contents, 'llms.txt').map(link => link.path).filter(path => path.endsWith('.md'));
+
+  assert.equal(pages[0], 'docs/quickstart.md');
+  for (const path of pages) {
+    assert.match(await (await fetch(server.address + path)).text(), /^# /, path);
+  }
 });
 
 test('the .NET reference has only the promised types and their namespaces', () => {

@@ -1,11 +1,16 @@
 // The rules of the build, without DocFX.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { rewriteLinks } from '../links.js';
-import { navigation } from '../navigation.js';
+import { llmsText } from '../llms.js';
+import { listFiles, navigations, pagesIn, tocOf } from '../navigation.js';
+import { root } from '../paths.js';
 import { findRepository } from '../repository.js';
 
+const MOST_WORDS_OF_MANUAL = 27_000;
 const REPOSITORY = 'https://example.com/team/synod';
 const SOURCE = `${REPOSITORY}/blob/abc`;
 
@@ -52,29 +57,78 @@ test('an option that is no web address is refused', () => {
 });
 
 const PAGES = {
-  'docs/README.md': '# Manual\n[start](start.md), [a](a.md)\n## Reference\n[a](a.md) [again](a.md#x) [API](api/README.md) [Spec](a.json)',
+  'docs/README.md': '# Manual\n\nA\nledger.\n\n[a](a.md)\n## Begin\n[start](start.md) [more](reference/README.md)',
   'docs/start.md': '# Start',
+  'docs/reference/README.md': '# Look up\n## Reference\n[a](../a.md) [again](../a.md#x) [API](api/README.md) [Spec](../a.json)',
   'docs/a.md': '# The `a` page',
-  'docs/api/README.md': '# HTTP API\n[a](../a.md) [errors](errors.md)',
-  'docs/api/errors.md': '# Errors',
   'docs/a.json': '{}',
+  'docs/reference/api/README.md': '# HTTP API\n[start](../../start.md) [errors](errors.md)',
+  'docs/reference/api/errors.md': '# Errors',
+  'docs/internals/README.md': '# Specification\n## Bytes\n[formats](../reference/formats.md)',
+  'docs/reference/formats.md': '# Formats',
 };
 
-test('the navigation follows the contents, and has each page once', () => {
-  assert.deepEqual(navigation(Object.keys(PAGES), path => PAGES[path]), [
+const navigationsOf = pages => navigations(Object.keys(pages), path => pages[path]);
+
+test('each navigation follows its contents, and has a page once', () => {
+  const [manual, lookUp, specification] = navigationsOf(PAGES);
+
+  assert.deepEqual(tocOf(manual.items, 'docs'), [
     { name: 'Manual', href: 'README.md' },
-    { name: 'Start', href: 'start.md' },
+    { name: 'Begin', items: [{ name: 'Start', href: 'start.md' }] },
+  ]);
+  assert.deepEqual(tocOf(lookUp.items, 'docs/reference'), [
+    { name: 'Look up', href: 'README.md' },
     {
       name: 'Reference',
       items: [
-        { name: 'The a page', href: 'a.md' },
+        { name: 'The a page', href: '../a.md' },
         { name: 'HTTP API', href: 'api/README.md', items: [{ name: 'Errors', href: 'api/errors.md' }] },
-        { name: 'Spec', href: 'a.json' },
+        { name: 'Spec', href: '../a.json' },
       ],
     },
   ]);
+  assert.deepEqual(tocOf(specification.items, 'docs/internals'), [
+    { name: 'Specification', href: 'README.md' },
+    { name: 'Bytes', items: [{ name: 'Formats', href: '../reference/formats.md' }] },
+  ]);
 });
 
-test('a page that the contents leave out is named', () => {
-  assert.throws(() => navigation([...Object.keys(PAGES), 'docs/new.md'], path => PAGES[path]), /lacks docs\/new\.md/);
+test('a page that all contents leave out is named', () => {
+  assert.throws(() => navigationsOf({ ...PAGES, 'docs/new.md': '# New' }), /lacks docs\/new\.md/);
+});
+
+test('a page that two contents list is named', () => {
+  const specification = `${PAGES['docs/internals/README.md']} [start](../start.md)`;
+
+  assert.throws(() => navigationsOf({ ...PAGES, 'docs/internals/README.md': specification }), /Several navigations have docs\/start\.md/);
+});
+
+test('llms.txt has the manual first, and all other pages as optional', () => {
+  assert.equal(llmsText(navigationsOf(PAGES), path => PAGES[path]), `# Synod
+
+> A ledger.
+
+## Begin
+
+- [Start](docs/start.md)
+
+## Optional
+
+- [The a page](docs/a.md): Look up / Reference
+- [HTTP API](docs/reference/api/README.md): Look up / Reference
+- [Errors](docs/reference/api/errors.md): Look up / Reference
+- [Spec](docs/a.json): Look up / Reference
+- [Formats](docs/reference/formats.md): Specification / Bytes
+`);
+});
+
+test(`the manual has at most ${MOST_WORDS_OF_MANUAL} words, code included`, context => {
+  const read = path => readFileSync(join(root, path), 'utf8');
+  const [manual] = navigations(listFiles(root), read);
+
+  const words = pagesIn(manual.items).flatMap(page => read(page.path).match(/\S+/g)).length;
+
+  context.diagnostic(`The manual has ${words} words.`);
+  assert.ok(words <= MOST_WORDS_OF_MANUAL, `The manual has ${words} words. Move edge cases to a page of docs/reference/README.md.`);
 });

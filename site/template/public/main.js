@@ -14,6 +14,25 @@ function foldNavigationEarlier() {
   document.querySelector('.actionbar > button')?.classList.replace('d-md-none', 'd-lg-none');
 }
 
+// The template marks the top bar's entry by the page's folder, but a folder has pages of several parts. The page's navigation decides.
+function markPartInTopBar() {
+  const topBar = document.querySelector('#navbar');
+  const navigation = document.querySelector('meta[name="docfx:tocrel"]')?.content;
+  if (!topBar || !navigation) {
+    return;
+  }
+
+  const folderOf = address => new URL('.', new URL(address, location.href)).href;
+  const observer = new MutationObserver(() => {
+    for (const link of topBar.querySelectorAll('.navbar-nav .nav-link')) {
+      const isCurrent = folderOf(link.href) === folderOf(navigation);
+      link.classList.toggle('active', isCurrent);
+      link.setAttribute('aria-current', isCurrent ? 'page' : 'false');
+    }
+  });
+  observer.observe(topBar, { childList: true });
+}
+
 export default {
   // Narrower than Mermaid's defaults, since a picture shrinks to the page's width.
   mermaid: { flowchart: { nodeSpacing: 30 }, sequence: { width: 110, actorMargin: 25, diagramMarginX: 10, mirrorActors: false } },
@@ -21,5 +40,6 @@ export default {
   start() {
     removeQueryFromAnchor();
     foldNavigationEarlier();
+    markPartInTopBar();
   },
 };
