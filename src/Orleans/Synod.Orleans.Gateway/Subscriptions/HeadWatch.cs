@@ -106,7 +106,7 @@ internal sealed partial class HeadWatch(ISynodClient client, IReadOnlySet<Ledger
     }
 
     /// <summary>It is information the first time, and then debug.</summary>
-    /// <seealso href="docs/guides/orleans.md#events-in-your-grains"/>
+    /// <seealso href="docs/reference/orleans.md#subscriptions"/>
     [LoggerMessage(
         EventId = 2517,
         Message = "Subscriptions keep their ledgers awake while they cannot read the status and the heads: {Problem}")]

@@ -67,7 +67,7 @@ internal sealed partial class SharedKeys(
     private IEnumerable<LedgerSubscription> PeersOf(LedgerSubscription one) => _byGrainType[GrainTypeOf(one, types.Value)]
         .Where(other => other.Ledger != one.Ledger && MayShareAccounts(one.Options.Query, other.Options.Query));
 
-    /// <seealso href="docs/guides/orleans.md#events-in-your-grains"/>
+    /// <seealso href="docs/reference/orleans.md#subscriptions"/>
     [LoggerMessage(
         EventId = 2510, Level = LogLevel.Warning,
         Message = "The subscriptions '{Subscription}' and '{Other}' use the same grain keys, so one grain may get the events of both "
