@@ -32,10 +32,12 @@ internal sealed record Finding(string Fact, string Remedy, string Question, para
         fact, $"book that separately, and add \"{name}\" to the mapping's 'skip'", "Should that be skipped?", (AnswerOption.Skip, name));
 
     /// <summary>A first line whose amount is its balance.</summary>
-    public static Finding OfCarriedBalance(MappedRow first)
+    /// <param name="line">Its number.</param>
+    /// <param name="description">Its first text; null if it has none.</param>
+    public static Finding OfCarriedBalance(long line, string? description)
     {
-        var place = $"line {first.Line.Number.Grouped()}";
-        var text = first.Texts.FirstOrDefault() ?? place;
+        var place = $"line {line.Grouped()}";
+        var text = description ?? place;
         return new(
             $"{place} only brings the balance to its amount, so it may carry the balance over",
             "leave it out with 'ignore', or if it is a payment, remove \"checkFirstLine\" from the mapping's 'transaction'",

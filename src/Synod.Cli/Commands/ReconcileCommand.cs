@@ -80,9 +80,10 @@ internal sealed class ReconcileCommand
                 $"Nothing was saved, because someone has just reconciled or changed '{guard.Id}'. "
                 + "Run the command without --save, and check your choices.");
         }
-        catch (SynodProblemException problem) when (problem.Problem.Code == ProblemCodes.NotYours)
+        catch (SynodProblemException problem) when (problem.Problem.Code is ProblemCodes.NotYours or ProblemCodes.Forbidden)
         {
-            // A member of a consortium cannot change another member's account, but may still mark its own transactions there.
+            // A consortium's member may mark its own transactions on another's account, and a key for payments alone may book lines.
+            // Neither may change the account.
         }
     }
 

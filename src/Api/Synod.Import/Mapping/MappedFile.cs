@@ -168,7 +168,11 @@ internal sealed class MappedFile : IAsyncDisposable
     {
         TableRow? above = null;
         var lines = _map.File.JoinsExtraCells ? _lines().Select(_mapper.JoinExtraCells) : _lines();
-        lines = _map.AmountCurrencies.Count == 0 ? lines : lines.Select(_mapper.GatherCurrency);
+        if (_map.AmountCurrencies.Count > 0)
+        {
+            lines = lines.Select(_mapper.GatherCurrency);
+        }
+
         return _map.File.Repeat.Count == 0 ? lines : lines.Select(row => above = _mapper.Repeat(row, above));
     }
 

@@ -265,8 +265,11 @@ internal sealed class MapDraft(SuggestAnswers answers, StatementColumns columns,
         var currencies = columns.Currency.Of(source);
         var currency = currencies.FirstOrDefault();
         var assets = columns.Currency.AssetsOf(source, currencies);
-        amount = currencies is [_, var ofOut] ? amount with { Currencies = new() { [source.Out!.Name] = ofOut.Name } } : amount;
         perCurrency = assets.Length > 1 ? $":{{{currency!.Name}}}" : "";
+        if (currencies is [_, var ofOut])
+        {
+            amount = amount with { Currencies = new() { [source.Out!.Name] = ofOut.Name } };
+        }
 
         // A column that only --asset identifies still describes the line, so that the answer does not change the line's texts.
         var evident = currencies.Where(CurrencyColumns.IsCurrency);

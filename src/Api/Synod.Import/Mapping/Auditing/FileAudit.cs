@@ -73,7 +73,7 @@ internal sealed record FileAudit(IReadOnlyList<Finding> Findings, IReadOnlyList<
 
         if (map.ChecksFirstLine && coverage.MayBeCarried is { } first)
         {
-            findings = findings.Prepend(Finding.OfCarriedBalance(first));
+            findings = findings.Prepend(Finding.OfCarriedBalance(first.Line.Number, first.Texts.FirstOrDefault()));
         }
 
         // The statements of two accounts each fit their own balances.
