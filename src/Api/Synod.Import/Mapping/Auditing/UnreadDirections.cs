@@ -90,7 +90,7 @@ internal sealed class UnreadDirections : ILineAudit
             (AnswerOption.Booked, mark.Cell), (AnswerOption.NotBooked, mark.Cell));
     }
 
-    private Mark[] FindContradictions()
+    private IEnumerable<Mark> FindContradictions()
     {
         var words = _marks.Values.ToLookup(mark => mark.Column, mark => mark.Word);
         Mark[] Find(bool isDebt) => [.. _marks.Values.Where(mark => Contradicts(mark, [.. words[mark.Column]], isDebt))];
