@@ -247,6 +247,14 @@ public sealed class StateSerializerTests(StateSerializerTests.Silo silo) : IClas
     }
 
     [Fact]
+    public void A_row_with_an_array_that_contains_itself_is_refused()
+    {
+        var row = new BinaryData("""{"Value":{"$id":"2","$type":"System.Object[], System.Private.CoreLib","$values":[{"$ref":"2"}]}}""");
+
+        Assert.Throws<OrleansException>(() => silo.State.Deserialize<Holder<object>>(row));
+    }
+
+    [Fact]
     public void A_row_cannot_name_a_type_that_Orleans_does_not_allow()
     {
         var row = new BinaryData("""{"Value":{"$type":"System.IO.MemoryStream, System.Private.CoreLib"}}""");

@@ -61,6 +61,15 @@ public class PackedResultsTests(SharedClusters clusters)
         Assert.All(others, other => Assert.Null(PackedResults.TryPack(new Submitted([done, other], Time))));
     }
 
+    [Fact]
+    public void A_count_beyond_the_size_of_the_message_is_refused()
+    {
+        byte[] leaderTime = new byte[32];
+        byte[] twoBillion = [0xFF, 0xFF, 0xFF, 0xFF, 0x07];
+
+        Assert.Throws<FormatException>(new PackedResults([.. leaderTime, .. twoBillion]).Unpack);
+    }
+
     private static CommandResult.Done WithAccount(CommandResult.Done done, Func<ListedAccount, ListedAccount> change) =>
         done with { Transaction = done.Transaction! with { Accounts = done.Transaction.Accounts!.Select(change).ToArray() } };
 

@@ -76,6 +76,17 @@ public class ShardCallCodecTests
     }
 
     [Fact]
+    public void A_command_of_the_abstract_type_is_refused()
+    {
+        // A SubmitCall whose command names the type Synod.Ledger.Command.
+        var message = Convert.FromHexString(
+            "3001B40B2B5F2173796E6F642E5375626D697443616C6C2000031101000000004353796E6F642E4C65646765722E436F6D6D616E"
+            + "642C53796E6F642E4C656467657201E0C101C101210001C101010101010101C1010101E8E0410D617574686F72C101C101E8E0");
+
+        Assert.Equal("It has an unknown kind of Command.", Assert.IsType<UnreadableCall>(This.Deserialize<IShardCall>(message)).Reason);
+    }
+
+    [Fact]
     public void An_unknown_value_of_an_enum_is_refused()
     {
         var message = This.SerializeToArray(Around(new OperationCall<string?>(new FindReceipt(Id, (ReceiptOf)77))));

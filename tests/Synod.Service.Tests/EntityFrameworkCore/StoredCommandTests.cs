@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Synod.Ledger;
 
 namespace Synod.EntityFrameworkCore.Tests;
@@ -75,6 +76,15 @@ public class StoredCommandTests
         Assert.Equal(json, StoredCommand.Of(Samples[name].Command).ToJson());
         Assert.Equal(json, StoredCommand.Of(StoredCommand.Read(json, metadataJson: null)).ToJson());
     }
+
+    [Theory]
+    [InlineData("null", "command")]
+    [InlineData("""{"kind":"submit","id":"t"}""", "transfers")]
+    [InlineData("""{"kind":"capture","id":"t","amounts":["1"]}""", "target")]
+    public void A_damaged_row_names_what_it_lacks(string json, string part) => Assert.EndsWith(
+        $"lacks its {part}.",
+        Assert.Throws<JsonException>(() => StoredCommand.Read(json, metadataJson: null)).Message,
+        StringComparison.Ordinal);
 
     // A field that StoredCommand lacks would be dropped without an error. Store a new one there, and add it to a sample above.
     [Theory]

@@ -103,8 +103,9 @@ internal sealed record StoredCommand(string Kind, TransactionId Id)
 
     public static Command Read(string json, string? metadataJson)
     {
-        var metadata = metadataJson is null ? Metadata.None : JsonSerializer.Deserialize<Metadata>(metadataJson, Json)!;
-        return JsonSerializer.Deserialize<StoredCommand>(json, Json)!.ToCommand(metadata);
+        var metadata = metadataJson is null ? Metadata.None : JsonSerializer.Deserialize<Metadata>(metadataJson, Json);
+        var stored = JsonSerializer.Deserialize<StoredCommand>(json, Json) ?? throw Lacks("command");
+        return stored.ToCommand(metadata ?? throw Lacks("metadata"));
     }
 
     public string ToJson() => JsonSerializer.Serialize(this, Json);
@@ -113,9 +114,11 @@ internal sealed record StoredCommand(string Kind, TransactionId Id)
 
     private static Reference ReferenceOf(string? text) => Ledger.Reference.Parse(text ?? "");
 
+    private static JsonException Lacks(string part) => new($"A row of the table of payments is damaged: it lacks its {part}.");
+
     private Command ToCommand(Metadata metadata) => Kind switch
     {
-        "submit" => new SubmitTransaction(Id, Transfers!, Pending, metadata, ReferenceOf(Reference))
+        "submit" => new SubmitTransaction(Id, Transfers ?? throw Lacks("transfers"), Pending, metadata, ReferenceOf(Reference))
         {
             Replaces = Target,
             IfRemaining = Amounts,
@@ -129,7 +132,7 @@ internal sealed record StoredCommand(string Kind, TransactionId Id)
             PastLimits = PastLimits,
             SettlesDebt = SettlesDebt,
         },
-        "reverse" => new ReverseTransaction(Id, Target!.Value, metadata, ReferenceOf(Reference))
+        "reverse" => new ReverseTransaction(Id, Target ?? throw Lacks("target"), metadata, ReferenceOf(Reference))
         {
             Amounts = Amounts,
             Pending = Pending,
@@ -138,7 +141,7 @@ internal sealed record StoredCommand(string Kind, TransactionId Id)
             PastFreeze = PastFreeze,
             PastLimits = PastLimits,
         },
-        "capture" => new CapturePending(Id, Target!.Value, Amounts) { Total = Total, EffectiveAt = EffectiveAt },
+        "capture" => new CapturePending(Id, Target ?? throw Lacks("target"), Amounts) { Total = Total, EffectiveAt = EffectiveAt },
         "post" => new PostPending(Id, Amounts) { Total = Total, EffectiveAt = EffectiveAt },
         "void" => new VoidPending(Id),
         _ => throw new JsonException($"A newer version of Synod.EntityFrameworkCore has saved a command of the kind '{Kind}'."),

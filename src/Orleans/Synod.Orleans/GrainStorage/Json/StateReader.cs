@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 
@@ -45,6 +46,8 @@ internal sealed partial class StateReader : IReferenceResolver
 
     private object? Read(StoredJson json, StateSlot slot, InitialValue initial = default)
     {
+        // In a damaged row, an array can refer to itself.
+        RuntimeHelpers.EnsureSufficientExecutionStack();
         var declared = _types.ShapeOf(slot.Type);
         if (json.IsAbsent || (json.IsNull && (slot.AllowsNull || (slot.Converter ?? declared.Converter) is null)))
         {

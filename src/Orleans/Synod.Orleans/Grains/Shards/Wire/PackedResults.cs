@@ -182,7 +182,16 @@ internal sealed record PackedResults(byte[] Bytes)
         writer.Write(bytes);
     }
 
-    private static byte[] ReadBytes(BinaryReader reader) => reader.ReadBytes(reader.Read7BitEncodedInt());
+    private static byte[] ReadBytes(BinaryReader reader) => reader.ReadBytes(ReadCount(reader));
+
+    // Each item takes a byte at least, so a damaged count allocates no more than the message's size suggests.
+    private static int ReadCount(BinaryReader reader)
+    {
+        var count = reader.Read7BitEncodedInt();
+        return count >= 0 && count <= reader.BaseStream.Length
+            ? count
+            : throw new FormatException($"A packed response of {reader.BaseStream.Length} bytes cannot have {count} items.");
+    }
 
     // A list begins with its length plus one, or with 0 if it is null.
     private static void WriteList<T>(BinaryWriter writer, IReadOnlyList<T>? items, Action<BinaryWriter, T> write)
@@ -196,7 +205,7 @@ internal sealed record PackedResults(byte[] Bytes)
 
     private static T[]? ReadList<T>(BinaryReader reader, Func<BinaryReader, T> read)
     {
-        var count = reader.Read7BitEncodedInt() - 1;
+        var count = ReadCount(reader) - 1;
         var items = count < 0 ? null : new T[count];
         for (var i = 0; i < items?.Length; i++)
         {

@@ -46,7 +46,8 @@ internal sealed class RequestSchema
     /// <exception cref="NotSupportedException">This version does not know a part of the value.</exception>
     public void CheckValue<TInput>(ref Reader<TInput> reader, Field field, Type declared)
     {
-        if (field is { HasExtendedSchemaType: true, FieldType: null })
+        // Orleans' codec of an abstract type would call itself until the stack overflows.
+        if (field is { HasExtendedSchemaType: true, FieldType: null or { IsAbstract: true } })
         {
             throw new NotSupportedException($"It has an unknown kind of {declared.Name}.");
         }
