@@ -14,6 +14,14 @@ public sealed class MirroredGrantTests : IDisposable
 
         """;
 
+    // Version 1.7 lacks this column, and the views that read it.
+    private const string WithoutSuccessors = """
+        drop view credit_months;
+        drop view credit_changes;
+        alter table transactions drop column replaced_by;
+
+        """;
+
     private const string Grants = """
         select account, asset, transaction_id, giver, substr(cast(original_expires_at as text), 1, 7),
                case when expires_at < '2099-01-01' then 'ended' else substr(cast(expires_at as text), 1, 7) end,
@@ -69,7 +77,7 @@ public sealed class MirroredGrantTests : IDisposable
     public async Task A_mirror_of_version_1_7_gets_successors_and_keeps_its_views()
     {
         await using var server = await StartAsync(File);
-        await ReadAsync("alter table transactions drop column replaced_by; drop view entries; create view entries as select 'mine'");
+        await ReadAsync(WithoutSuccessors + "drop view entries; create view entries as select 'mine'");
 
         await RunAsync(
             server,
@@ -86,7 +94,7 @@ public sealed class MirroredGrantTests : IDisposable
     {
         var postgres = await SharedPostgresServer.NewDatabaseAsync();
         await using var server = await StartAsync(postgres.Connection);
-        await postgres.ReadAsync("alter table bank.transactions drop column replaced_by");
+        await postgres.ReadAsync("set search_path to bank; " + WithoutSuccessors);
 
         await RunAsync(
             server, "account change ada:credits --status frozen",

@@ -78,16 +78,13 @@ public class AccessTests
 
         // The key has submitted 21 items so far.
         Assert.Null(access.Rates.Charge("key-0", null, TransactionRates.Burst - 21));
-        var tooMany = await Assert.ThrowsAsync<UnavailableException>(() => ledger.SubmitAsync([debt], default));
-        Assert.Equal(UnavailableReason.Overloaded, tooMany.Reason);
-
-        var settlement = new SettlePending(debt.Id, new Amount(1));
-        var correction = new CorrectTransaction(debt.Id, debt.Transfers);
-        var unsettled = await Assert.ThrowsAsync<UnavailableException>(() => ledger.SettleAsync(settlement, default));
-        var uncorrected = await Assert.ThrowsAsync<UnavailableException>(() => ledger.CorrectAsync(correction, preview: true, default));
-        Assert.Equal(UnavailableReason.Overloaded, unsettled.Reason);
-        Assert.Equal(UnavailableReason.Overloaded, uncorrected.Reason);
+        await AssertOverloadedAsync(() => ledger.SubmitAsync([debt], default));
+        await AssertOverloadedAsync(() => ledger.SettleAsync(new SettlePending(debt.Id, new Amount(1)), default));
+        await AssertOverloadedAsync(() => ledger.CorrectAsync(new CorrectTransaction(debt.Id, debt.Transfers), preview: true, default));
     }
+
+    private static async Task AssertOverloadedAsync(Func<Task> call) =>
+        Assert.Equal(UnavailableReason.Overloaded, (await Assert.ThrowsAsync<UnavailableException>(call)).Reason);
 
     [Theory]
     [OnEachStore(IsSlow = true)]

@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Synod.Import;
 
@@ -25,6 +27,8 @@ internal sealed record PlannedWrite(string Method, string Path, PlannedFields Bo
         };
     }
 
+    public string ToJson() => JsonSerializer.Serialize(this, PlannedWriteJson.Default.PlannedWrite);
+
     private static Dictionary<string, string?> PairsOf(Metadata set, IEnumerable<string> removed) =>
         set.Pairs.Select(pair => (pair.Key, (string?)pair.Value)).Concat(removed.Select(key => (key, default(string)))).ToDictionary();
 }
@@ -34,3 +38,6 @@ internal sealed record PlannedFields(
     string? Id = null, string? Asset = null, string? NormalSide = null, string? Overdraft = null,
     IReadOnlyList<PlannedTransfer>? Transfers = null, string? Reference = null, string? EffectiveAt = null,
     Dictionary<string, string?>? Metadata = null, int? Revision = null);
+
+[JsonSerializable(typeof(PlannedWrite))]
+internal sealed partial class PlannedWriteJson : JsonSerializerContext;

@@ -1,5 +1,3 @@
-using System.Text.Json;
-
 namespace Synod.Import;
 
 /// <summary>Compares a bank's file with the books (docs/guides/reconcile.md). It writes nothing.</summary>
@@ -118,7 +116,7 @@ internal sealed class Reconciler(ILedgerLines source, ImportLedger ledger, Choic
             return writes;
         }
 
-        var digest = writes.Select(write => JsonSerializer.Serialize(PlannedWrite.Of(ledger.Name, write), PreviewJson.Default.PlannedWrite))
+        var digest = writes.Select(write => PlannedWrite.Of(ledger.Name, write).ToJson())
             .Aggregate($"{account.Revision}", (earlier, request) => IdText.Digest(earlier + request));
         var metadata = account.Metadata.With(SaveKey, digest[..SaveDigestLength]);
         return writes.Prepend(new ChangeAccount(id, account.Revision) { Metadata = metadata });

@@ -115,7 +115,10 @@ internal sealed class TimeoutQueue(TimeProvider time)
             if (reached is not null && reached != _lastReached)
             {
                 _lastReached = reached;
-                reached = reached.Due - now > TimerTolerance ? null : reached;
+                if (reached.Due - now > TimerTolerance)
+                {
+                    reached = null;
+                }
             }
 
             var first = _pending.First?.Value;
