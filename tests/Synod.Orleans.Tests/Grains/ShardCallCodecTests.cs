@@ -78,10 +78,11 @@ public class ShardCallCodecTests
     [Fact]
     public void A_command_of_the_abstract_type_is_refused()
     {
-        // A SubmitCall whose command names the type Synod.Ledger.Command.
-        var message = Convert.FromHexString(
+        // A SubmitCall whose command names the type Synod.Ledger.Command, and before it a field's header and Orleans' form of a length.
+        var frame = Convert.FromHexString(
             "3001B40B2B5F2173796E6F642E5375626D697443616C6C2000031101000000004353796E6F642E4C65646765722E436F6D6D616E"
             + "642C53796E6F642E4C656467657201E0C101C101210001C101010101010101C1010101E8E0410D617574686F72C101C101E8E0");
+        byte[] message = [0x40, (byte)((frame.Length << 1) | 1), .. frame];
 
         Assert.Equal("It has an unknown kind of Command.", Assert.IsType<UnreadableCall>(This.Deserialize<IShardCall>(message)).Reason);
     }
