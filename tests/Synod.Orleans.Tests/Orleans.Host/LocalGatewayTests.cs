@@ -11,6 +11,7 @@ public sealed class LocalGatewayTests
     [Theory]
     [InlineData("", true, 30000)]
     [InlineData("--advertise 192.0.2.1 --urls http://localhost:5080;http://[::1]:5080", true, 30000)]
+    [InlineData("--urls http://unix:/run/synod.sock", true, 30000)]
     [InlineData("--certificate tls.pem", false, 30000)]
     [InlineData("--gateway-port 30000", false, 30000)]
     [InlineData("--gateway-port 30001", false, 30001)]
