@@ -15,7 +15,7 @@ internal static partial class LocalGateway
     /// <summary>True unless the port has TLS, or the operator has opened it or plain HTTP to other machines.</summary>
     public static bool AppliesTo(SiloOptions options) =>
         options is { Certificate: null, HasDefaultGatewayPort: true, IsOpen: false }
-        && options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).All(IsLoopback);
+        && options.Urls.Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).All(IsLocal);
 
     /// <summary>Closes the connections of client apps on other machines.</summary>
     public static void KeepGatewayLocal(this ISiloBuilder silo) =>
@@ -41,7 +41,8 @@ internal static partial class LocalGateway
         builder.Use(next => connection => AdmitAsync(connection, next, log));
     }
 
-    private static bool IsLoopback(string url) => Uri.TryCreate(url, UriKind.Absolute, out var address) && address.IsLoopback;
+    private static bool IsLocal(string url) => url.StartsWith("http://unix:/", StringComparison.Ordinal)
+        || (Uri.TryCreate(url, UriKind.Absolute, out var address) && address.IsLoopback);
 
     /// <summary>A silo without a certificate has closed the connection of a client app on another machine.</summary>
     /// <seealso href="docs/operate/access.md#tls-for-the-orleans-ports"/>
