@@ -178,7 +178,7 @@ internal sealed class BalanceCheck(bool isDebt, bool checksEnd)
         if (checksEnd && Misfits == 0 && Coverage.UnreachedFigure is { } unreached)
         {
             Coverage.Contradict(first.Account);
-            _gaps.Add($"the lines do not end at the {unreached}, as the mapping's 'checkEnd' requires");
+            _gaps.Add($"the lines do not end at the {unreached} (if that is no closing balance, remove 'checkEnd' from the mapping)");
         }
     }
 
