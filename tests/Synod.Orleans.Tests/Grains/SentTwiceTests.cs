@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Serialization.Invocation;
 using Synod.Engine.Shards;
 using Synod.Ledger;
 using Synod.Runtime;
@@ -61,6 +62,9 @@ public class SentTwiceTests
 
             var (link, message) = (context.TargetId.Key.ToString()!, (byte[])context.Request.GetArgument(0)!);
             _deliver = grains => grains.GetGrain<ILinkGrain>(link).DeliverAsync(message);
+
+            // Without a response, Orleans would fail the call before the test gives it up.
+            context.Response = Response.Completed;
             onLost();
             return Task.CompletedTask;
         }
