@@ -16,9 +16,8 @@ export const BANK_FILE = `Date,Description,Amount
 06/04/2025,Groceries,-62.40
 `;
 
-/** Answers the questions that {@link BANK_FILE} leaves open. */
-export async function answerQuestions(page) {
-  await page.getByLabel('Currency, such as').fill('EUR');
+/** Answers the question that {@link BANK_FILE} leaves open for an account that exists, and so has a currency. */
+export async function answerDates(page) {
   await page.getByLabel('dates: dmy').check();
   await page.getByRole('button', { name: 'Continue' }).click();
   await page.getByRole('button', { name: 'Import 3 transactions' }).waitFor();
@@ -100,7 +99,7 @@ async function* withoutKeys(page, front) {
   await read(page, DEMO);
   await drop(page, 'april.csv', BANK_FILE);
   yield ['import-questions', page];
-  await answerQuestions(page);
+  await answerDates(page);
   await settled(page);
   yield ['import', page];
   front.lie = (path, body) => path.endsWith('/order-today') ? body.replace('"4250"', '"9250"') : body;

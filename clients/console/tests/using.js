@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { has, longPromise, promise } from './harness.js';
-import { answerQuestions, BANK_FILE } from './screens.js';
+import { answerDates, BANK_FILE } from './screens.js';
 import { drop, newLedger, open, read, search, settled } from './world.js';
 
 promise('the keyboard alone finds a payment by its amount', async ({ visit }) => {
@@ -143,7 +143,8 @@ promise('a bank’s file is previewed, and writes nothing until then', async ({ 
   has(await drop(page, 'april.csv', file), 'Which currency are the amounts in?');
   await page.getByRole('button', { name: 'Continue' }).click();
   await page.getByText('Answer this question').waitFor();
-  await answerQuestions(page);
+  await page.getByLabel('Currency, such as').fill('EUR');
+  await answerDates(page);
   has(await settled(page), 'Transactions 3 Refused lines 1', 'bank 1,387.60 EUR', '5 Apr 2025', '<b>=1+1');
   assert.deepEqual((await open.send('GET', '/ledgers/home/accounts?prefix=')).accounts, []);
 

@@ -17,7 +17,7 @@ public sealed partial class BookkeepingTests
         string[] accounts = ["bank", "savings", "card"];
         await books.SuggestAsync("bank", FileOf(year, "bank", 0), "--category saving=savings --category repay=card");
         await books.SuggestAsync("savings", FileOf(year, "savings", 0), "--category saving=bank");
-        await books.SuggestAsync("card", FileOf(year, "card", 0), "--positive out --category repay=bank");
+        await books.SuggestAsync("card", FileOf(year, "card", 0), "--positive out --date-column Posted --category repay=bank");
         for (var month = 0; month < 12; month++)
         {
             foreach (var cheque in year.Where(move => move.IsCheque && move.Made.Month == month + 1))
@@ -100,7 +100,7 @@ public sealed partial class BookkeepingTests
             "savings" => $"OFXHEADER:100\n\n<OFX><STMTRS><CURDEF>EUR<ACCTID>78<DTSTART>{first:yyyyMMdd}<DTEND>{last:yyyyMMdd}"
                 + Lines((m, i) => $"<STMTTRN><DTPOSTED>{m.Posted:yyyyMMdd}<TRNAMT>{m.Euros}<FITID>s{i}<NAME>{m.Text}</STMTTRN>")
                 + $"<LEDGERBAL><BALAMT>{closing}<DTASOF>{last:yyyyMMdd}</LEDGERBAL></STMTRS></OFX>",
-            _ => "Transaction Date,Post Date,Text,Amount,Balance\n"
+            _ => "Transaction Date,Posted,Text,Amount,Balance\n"
                 + Lines((m, i) => $"{m.Made:O},{m.Posted:O},{m.Text},{-m.Euros}.00,{-known[..(i + 1)].Sum(move => move.Euros)}.00\n"),
         };
 
